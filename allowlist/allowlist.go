@@ -18,7 +18,7 @@ package allowlist
 //	COMMAND  a program of this table, with its arguments
 //	PATH     an absolute path, which the program does not open for reading
 //	FILE     a path below /etc, /usr, /var, /mnt, /proc or parts of /lib and /sys;
-//	         for the filters in composepatterns.go, also what find passes from their places
+//	         for composeFilters in composepatterns.go, also what find passes from their places
 //	NUMBER   a decimal number
 //	AGE      a time in the past, such as -7d
 //	GLOB, NAME, PATTERN, FORMAT  text that does not start with "-"
@@ -196,7 +196,7 @@ var programs = []program{
 	// Programs that have no way to change a file or setting.
 	{
 		name: "grep",
-		options: "-E -P -H -h -I -R -r -a -i -l -n -o -q -s -z -m=NUMBER " +
+		options: "-E -P -H -h -I -R -r -a -i -l -n -o -q -s -z -m=NUMBER --null " +
 			"--include=GLOB --exclude=NAME --exclude-dir=NAME",
 		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
@@ -207,7 +207,7 @@ var programs = []program{
 	},
 	{name: "head", options: "-v -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
 	{
-		name: "stat", options: "-c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
+		name: "stat", options: "-L -c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
 		why: "Prints metadata.",
 	},
 	{

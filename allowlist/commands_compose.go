@@ -5,8 +5,15 @@ const (
 	// A name is not hidden, and has nothing with which it could forge a line or a token.
 	visibleName = `/[^./:][^/:]*`
 
-	composeTrees = `/\(opt\|srv\|home\|root\|mnt\|data\|docker\|compose\|stacks\|app\|apps` +
-		`\|etc/komodo\|etc/docker\|var/lib/casaos/apps\)`
+	composeTrees = `/\(home\|root\|` + sharedTrees + `\)`
+	sharedTrees  = `opt\|srv\|mnt\|data\|docker\|compose\|stacks\|app\|apps` +
+		`\|etc/komodo\|etc/docker\|var/lib/casaos/apps`
+
+	// hiddenPlaces are hidden names, and the inputs directly in such a directory, except at the top
+	// of a home.
+	hiddenPlaces = `/\(home` + visibleName + visibleName + `\|root` + visibleName +
+		`\|` + sharedTrees + `\)\(` + visibleName + `\)*/\.[^/:]*` +
+		`\(/[^/:]*\.yml\|/[^/:]*\.yaml\|/[^/:]*env[^/:]*\)*`
 
 	// DockerVolumes and SnapVolumes are the starting points besides the root.
 	DockerVolumes = `/var/lib/docker/volumes`
@@ -20,7 +27,9 @@ const (
 
 	// ComposePlaces matches every file and directory that the search may visit.
 	ComposePlaces = `/\|/etc\|/var\|/var/lib\|/var/lib/casaos` +
-		`\|` + composeTrees + `\(` + visibleName + `\)*\|` + managedPlaces
+		`\|\(` + composeTrees + `\(` + visibleName + `\)*\|` + managedPlaces + `\)` +
+		`\(` + hiddenEnvName + `\)*\|` + hiddenPlaces
+	hiddenEnvName = `/\.\([^/:]*[._-]\)*env\([._-][^/:]*\)*`
 
 	// ComposeSkipped matches what is left out of those: trees of libraries and of layers.
 	ComposeSkipped = `.*/\(node_modules\|site-packages\|venv\|vendor\|custom_components` +
@@ -30,8 +39,10 @@ const (
 	ComposeDeepPlaces = `.*/compose\(/[0-9][0-9]*\(` + visibleName + `\)*\)*\|` + managedPlaces
 	sixthLevel        = `/*/*/*/*/*/*`
 
-	// YAMLFiles matches the only files that are opened.
-	YAMLFiles = `.*\.\(yml\|yaml\)`
+	// ComposeInputs matches the only files that are opened: YAML files, and env files such as
+	// .env, db.env or .env.local.
+	ComposeInputs = YAMLFiles + `\|.*[/._-]env\|.*\.env[._-][^/]*`
+	YAMLFiles     = `.*\.\(yml\|yaml\)`
 )
 
 const (
@@ -48,8 +59,10 @@ const (
 	// dockerdSockets matches those that exist only while the daemon itself runs.
 	dockerdSockets = `docker/(metrics\.sock|libnetwork/)`
 
-	foundFormat      = `file %Y %n`
-	unsearchedFormat = `unsearched %n`
+	// The device and inode tell which file a symlink leads to.
+	foundFormat      = `file %Y %d %i %n`
+	targetFormat     = `target %Y %d %i %n`
+	unsearchedFormat = `unsearched %Y %n`
 
 	volumeTemplate = `{"volume":{{json .Name}},"driver":{{json .Driver}},` +
 		`"path":{{json .Mountpoint}},` +
@@ -67,35 +80,50 @@ const (
 	imagesListed  = `images listed\n`
 )
 
-// What stacks leave on a machine besides their containers. The search has no free path. It follows
-// no symlink, opens only regular YAML files, and -xdev keeps it on the root filesystem and that of
-// Docker's volumes. It reports symlinks and Btrfs subvolumes (inode 256), which could hide a file.
-// BusyBox's grep rejects -P, so that only paths and times are printed there.
+// What stacks leave on a machine besides their containers. The search has no free path. It opens
+// only regular files, and -xdev keeps it on the root filesystem and that of Docker's volumes. It
+// reports symlinks and Btrfs subvolumes (inode 256), which could hide a file, and follows a symlink
+// only for the time of an input.
+//
+// BusyBox's grep rejects -P, so that only paths, times and keywords are printed there. Its find
+// starts no further program after one has failed, so those come first. -type p is never true.
 //
 // TestComposeVariantsSearchAlike checks that the variants have the same search.
 var composeCommands = []Form{
 	{
 		ID:  "lxc-compose-files",
 		Why: "Compose files in a container",
-		Reveals: "Paths and times of YAML files, and paths of symlinks and mounts, in the " +
-			"usual places of stacks; of Compose files, names of projects and services, images, " +
-			"published ports, fixed addresses, and whether some other keys are set",
+		Reveals: "Paths and times of YAML and env files, symlinks and mounts in the usual " +
+			"places of stacks; of Compose files, names of projects and services, images, ports, " +
+			"fixed addresses, paths of further inputs, and whether some other keys are set; " +
+			"of env files, ports and private addresses without their names",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
-			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
+			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
-			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 			"-o", "-regex", ComposeSkipped, "-prune",
-			"-o", "-path", sixthLevel, "-not", "-regex", YAMLFiles,
+			"-o", "-path", sixthLevel, "-not", "-regex", ComposeInputs,
 			"-not", "-regex", ComposeDeepPlaces, "-prune",
 			"-o", "-type", "d", "-not", "-inum", "256",
 			"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
-			"-o", "-exec", "stat", "-c", foundFormat, "{}", "+", "-not", "-size", "+256k",
+			"-not", "-type", "l",
+			"-o", "-type", "f", "-exec", "stat", "-c", foundFormat, "{}", "+", "-size", "+1024k",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",
+			"-o", "-type", "l", "-regex", ComposeInputs,
+			"-exec", "stat", "-L", "-c", targetFormat, "{}", "+",
+			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", envClaims, "{}", "+",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", composeClaims, "{}", "+",
+			"-not", "-size", "+256k",
+			"-exec", "grep", "-HnazoP", "--null", "-m1", composeReferences, "{}", "+",
 			"-exec", "grep", "-HnazoP", "-m1", composeWords, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy2, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy4, "{}", "+",
@@ -129,16 +157,27 @@ var composeCommands = []Form{
 
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
-			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
+			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
-			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 			"-o", "-regex", ComposeSkipped, "-prune",
-			"-o", "-path", sixthLevel, "-not", "-regex", YAMLFiles,
+			"-o", "-path", sixthLevel, "-not", "-regex", ComposeInputs,
 			"-not", "-regex", ComposeDeepPlaces, "-prune",
 			"-o", "-type", "d", "-not", "-inum", "256",
 			"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
-			"-o", "-exec", "stat", "-c", foundFormat, "{}", "+", "-not", "-size", "+256k",
+			"-not", "-type", "l",
+			"-o", "-type", "f", "-exec", "stat", "-c", foundFormat, "{}", "+", "-size", "+1024k",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",
+			"-o", "-type", "l", "-regex", ComposeInputs,
+			"-exec", "stat", "-L", "-c", targetFormat, "{}", "+",
+			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", envClaims, "{}", "+",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", composeClaims, "{}", "+",
+			"-not", "-size", "+256k",
+			"-exec", "grep", "-HnazoP", "--null", "-m1", composeReferences, "{}", "+",
 			"-exec", "grep", "-HnazoP", "-m1", composeWords, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy2, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy4, "{}", "+",
@@ -157,16 +196,27 @@ var composeCommands = []Form{
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
-			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
+			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
-			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 			"-o", "-regex", ComposeSkipped, "-prune",
-			"-o", "-path", sixthLevel, "-not", "-regex", YAMLFiles,
+			"-o", "-path", sixthLevel, "-not", "-regex", ComposeInputs,
 			"-not", "-regex", ComposeDeepPlaces, "-prune",
 			"-o", "-type", "d", "-not", "-inum", "256",
 			"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
-			"-o", "-exec", "stat", "-c", foundFormat, "{}", "+", "-not", "-size", "+256k",
+			"-not", "-type", "l",
+			"-o", "-type", "f", "-exec", "stat", "-c", foundFormat, "{}", "+", "-size", "+1024k",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",
+			"-o", "-type", "l", "-regex", ComposeInputs,
+			"-exec", "stat", "-L", "-c", targetFormat, "{}", "+",
+			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", envClaims, "{}", "+",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", composeClaims, "{}", "+",
+			"-not", "-size", "+256k",
+			"-exec", "grep", "-HnazoP", "--null", "-m1", composeReferences, "{}", "+",
 			"-exec", "grep", "-HnazoP", "-m1", composeWords, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy2, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy4, "{}", "+",
@@ -187,16 +237,27 @@ var composeCommands = []Form{
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
-			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
+			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
-			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 			"-o", "-regex", ComposeSkipped, "-prune",
-			"-o", "-path", sixthLevel, "-not", "-regex", YAMLFiles,
+			"-o", "-path", sixthLevel, "-not", "-regex", ComposeInputs,
 			"-not", "-regex", ComposeDeepPlaces, "-prune",
 			"-o", "-type", "d", "-not", "-inum", "256",
 			"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
-			"-o", "-exec", "stat", "-c", foundFormat, "{}", "+", "-not", "-size", "+256k",
+			"-not", "-type", "l",
+			"-o", "-type", "f", "-exec", "stat", "-c", foundFormat, "{}", "+", "-size", "+1024k",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",
+			"-o", "-type", "l", "-regex", ComposeInputs,
+			"-exec", "stat", "-L", "-c", targetFormat, "{}", "+",
+			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", envClaims, "{}", "+",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", composeClaims, "{}", "+",
+			"-not", "-size", "+256k",
+			"-exec", "grep", "-HnazoP", "--null", "-m1", composeReferences, "{}", "+",
 			"-exec", "grep", "-HnazoP", "-m1", composeWords, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy2, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy4, "{}", "+",
@@ -215,16 +276,27 @@ var composeCommands = []Form{
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
-			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
+			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
-			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 			"-o", "-regex", ComposeSkipped, "-prune",
-			"-o", "-path", sixthLevel, "-not", "-regex", YAMLFiles,
+			"-o", "-path", sixthLevel, "-not", "-regex", ComposeInputs,
 			"-not", "-regex", ComposeDeepPlaces, "-prune",
 			"-o", "-type", "d", "-not", "-inum", "256",
 			"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
-			"-o", "-exec", "stat", "-c", foundFormat, "{}", "+", "-not", "-size", "+256k",
+			"-not", "-type", "l",
+			"-o", "-type", "f", "-exec", "stat", "-c", foundFormat, "{}", "+", "-size", "+1024k",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",
+			"-o", "-type", "l", "-regex", ComposeInputs,
+			"-exec", "stat", "-L", "-c", targetFormat, "{}", "+",
+			"-o", "-type", "f", "-not", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", envClaims, "{}", "+",
+			"-o", "-type", "f", "-regex", YAMLFiles,
+			"-exec", "grep", "-HazoP", "--null", "-m1", composeClaims, "{}", "+",
+			"-not", "-size", "+256k",
+			"-exec", "grep", "-HnazoP", "--null", "-m1", composeReferences, "{}", "+",
 			"-exec", "grep", "-HnazoP", "-m1", composeWords, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy2, "{}", "+",
 			"-exec", "grep", "-HazoP", "-m1", composeFilterBy4, "{}", "+",

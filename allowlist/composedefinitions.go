@@ -65,13 +65,17 @@ const (
 // What a file must be: one document that has only Compose's sections, with at least one of its usual
 // attributes, and with no line break that YAML knows and grep does not.
 const (
-	composeFile = `(?=(?:[^\r\xc2\xe2]++|\r\n|\xc2(?!\x85)|\xe2(?!\x80[\xa8\xa9]))*+\z)` +
+	composeFile = plainLineBreaks +
 		`(?=(?:.*+\n)+?` + attributeColumn +
 		`(?:image|build|extends|ports|environment|volumes|labels|networks|restart|deploy|devices|<<):)` +
-		yamlHeader + otherSections + `services:` + yamlEnd + yamlNext + `(?:` + composeService + `)++` + otherSections + `\z`
+		yamlHeader + otherSections + `services:` + yamlEnd + yamlNext + `(?:` + composeService + `)++` + otherSections + yamlFooter
+
+	plainLineBreaks  = `(?=(?:[^\r\xc2\xe2]++|\r\n|\xc2(?!\x85)|\xe2(?!\x80[\xa8\xa9]))*+\z)`
+	yamlFooter       = `(?:\.\.\.` + yamlEnd + yamlNext + `)?+\z`
+	otherSectionName = `version|name|include|networks|volumes|secrets|configs|models|x-[\w.-]*+`
 
 	yamlHeader    = `(?:\xef\xbb\xbf)?+` + yamlNext + `?+(?:---` + yamlEnd + yamlNext + `)?+`
-	otherSections = `(?:(?=(?:version|name|include|networks|volumes|secrets|configs|models|x-[\w.-]*+):(?!\S))` +
+	otherSections = `(?:(?=(?:` + otherSectionName + `):(?!\S))` +
 		keyLine + restOfSection + `)*+`
 	composeService = `(?&service)(?: ++&[\w.-]++)?` + yamlEnd + yamlNext +
 		`(?:(?=` + attributeColumn + `(?:[a-z][\w.-]*+|<<):(?!\S))` + keyLine + restOfAttribute + `)++`

@@ -14,8 +14,11 @@ const (
 
 // No other pattern may read the files below these starting points.
 var (
-	composeFilters = argv{composeWords, composeFilterBy2, composeFilterBy4}
-	composeStarts  = argv{"/", "/{top}", "/{parent}/{mount}"}
+	composeFilters = argv{
+		composeWords, composeFilterBy2, composeFilterBy4,
+		composeKeywords, composeClaims, composeReferences, envClaims,
+	}
+	composeStarts = argv{"/", "/{top}", "/{parent}/{mount}"}
 )
 
 // A key that is printed without its margin has a value that the filter does not understand. Of a port
@@ -24,7 +27,7 @@ var (
 const composeRules = `(?m)\A(?!(?&compose_file))[\s\S]++` + discard +
 	`|\G(?!\A) *+, *+` + anyQuote + portMapping + anyQuote + // the next port in brackets
 	`|\G(?&unprinted)` + discard +
-	`|` + atSection + `name: ++` + valueStart + `[a-z][a-z0-9_-]{0,62}+` + valueEnd +
+	`|` + atSection + `name: ++` + valueStart + `(?=\d*+[a-z])[a-z0-9][a-z0-9_-]{0,62}+` + valueEnd +
 	`|` + atSection + `(?:(?:name|include)(?=:)|services:)` +
 	`|^(?=(?&service)) ++` + anyQuote + `[\w.-]++` + anyQuote + `:` +
 	`|` + atAttribute + `image: ++` + valueStart + imageName + valueEnd +

@@ -49,14 +49,18 @@ var homeReads = []homeRead{
 		commands: []string{"lxc-compose-files", "qemu-compose-files", "host-compose-files", "lxc-compose-mount", "qemu-compose-mount"},
 		enters:   bothHomes,
 		opens: []string{
-			"/home/compose.yaml", "/home/config.yml",
-			"/home/user/compose.yaml", "/home/user/config.yml", "/home/user/config/compose.yaml", "/home/user/config/config.yml",
-			"/home/user/etc/compose.yaml", "/home/user/etc/config.yml", "/home/user/stack/compose.yaml", "/home/user/stack/config.yml",
-			"/root/compose.yaml", "/root/config.yml", "/root/config/compose.yaml", "/root/config/config.yml",
-			"/root/etc/compose.yaml", "/root/etc/config.yml", "/root/stack/compose.yaml", "/root/stack/config.yml",
+			"/home/.env", "/home/compose.yaml", "/home/config.yml",
+			"/home/user/.env", "/home/user/compose.yaml", "/home/user/config.yml",
+			"/home/user/config/.env", "/home/user/config/compose.yaml", "/home/user/config/config.yml",
+			"/home/user/etc/.env", "/home/user/etc/compose.yaml", "/home/user/etc/config.yml",
+			"/home/user/stack/.env", "/home/user/stack/compose.yaml", "/home/user/stack/config.yml",
+			"/root/.env", "/root/compose.yaml", "/root/config.yml",
+			"/root/config/.env", "/root/config/compose.yaml", "/root/config/config.yml",
+			"/root/etc/.env", "/root/etc/compose.yaml", "/root/etc/config.yml",
+			"/root/stack/.env", "/root/stack/compose.yaml", "/root/stack/config.yml",
 		},
-		does: "They open every YAML file outside hidden directories, and print its path and time, and [some keys](../../SECURITY.md#compose-files) " +
-			"of a Compose file. They also print the paths of symlinks.",
+		does: "They open every YAML and env file outside a home's own hidden directories, and print its path and time, [some keys](../../SECURITY.md#compose-files) " +
+			"of a Compose file, and the ports and private addresses in an env file. They also print the paths of symlinks.",
 	},
 	{
 		commands: []string{"lxc-proxy-files"},

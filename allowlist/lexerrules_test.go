@@ -169,6 +169,22 @@ var meaningsOfDefinitions = map[string]string{
 	"only_ports":    "a list that has nothing but port mappings",
 	"port_variable": "an item up to the end of the name in `${NAME`",
 
+	"like_compose": "a file that has `services`, and no section that Compose rejects",
+	"compose_yaml": "a whole file with Compose's sections, whose YAML is understood",
+	"to_key":       "all up to the next key that this scan wants, outside comments and strings. For ports, that includes an anchor which `ports` uses",
+	"to_value":     "all up to the next value of such a key. It ends at the next key of another kind",
+	"at_host_port": "the same, and on to the machine's side of a port mapping, or to the value of `published`",
+	"at_address":   "what is between `ipv4_address` and its value",
+	"done":         "the end of a value",
+	"port_name":    "a name that has the word `PORT`",
+	"address_name": "a name that has the word `IP`, `IPV4`, `ADDR` or `ADDRESS`",
+	"input":        "a whole path that ends like a YAML file's or has the word `env`, and that is no URL",
+
+	"to_setting":      "all lines up to the next that sets such a name to a port, a private address or a variable, outside comments and strings",
+	"port_setting":    "a name that has the word `PORT`, up to its value",
+	"address_setting": "a name that has the word `IP`, `IPV4`, `ADDR` or `ADDRESS`, up to its value",
+	"value_end":       "the end of a line, or a comment, after any closing quote",
+
 	"field":    "one field of a list with commas. A list continues only after a match that stops before a comma",
 	"duration": "a lease time",
 

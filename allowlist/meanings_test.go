@@ -17,9 +17,10 @@ const (
 
 // pathMeanings completes "the path is …" for each value of find's -regex.
 var pathMeanings = map[string]string{
-	ComposePlaces:     "one without a colon or hidden name, in or on the way to [the places of stacks](../SECURITY.md#compose-files)",
+	ComposePlaces:     "one without a colon, in or on the way to [the places of stacks](../SECURITY.md#compose-files)",
 	ComposeSkipped:    "a tree of libraries or layers, such as `node_modules` or `overlay2`",
 	ComposeDeepPlaces: "one of Portainer's numbered stacks, or in `compose`, `stacks` or `projects` of a volume",
+	ComposeInputs:     "that of a YAML file, or of an env file such as `.env`, `db.env` or `.env.local`",
 	YAMLFiles:         "that of a YAML file",
 
 	podmanFiles: "a list of containers or a container's `config.json` in `.local/share/containers/storage` of a directory in " +
@@ -88,6 +89,10 @@ const (
 // filterMeanings says what each pattern of grep or journalctl matches.
 var filterMeanings = map[string]string{
 	composeWords:          "a few fixed words, which say whether it may be a Compose file and what its merge keys could set",
+	composeKeywords:       "a few fixed words, such as `ports:` and `extends:`",
+	composeClaims:         "the published ports and fixed addresses of a Compose file, with the defaults of their variables",
+	composeReferences:     "the paths of the YAML and env files that a Compose file includes, extends or reads",
+	envClaims:             "whole values without their names: ports and private IPv4 addresses, [if their names say so](../SECURITY.md#compose-files)",
 	composeFilterBy2:      "[the listed keys](../SECURITY.md#compose-files) of a Compose file that is indented by two spaces",
 	composeFilterBy4:      "the same keys of one that is indented by four",
 	composeMounts:         "the path and type of each mount in the places of stacks",
@@ -199,6 +204,7 @@ var directiveMeanings = map[string]string{
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",
 	"find %D": "device number", "find %F": "type of filesystem",
+	"stat %d": "device number", "stat %i": "inode number",
 	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path", "stat %N": "path with any link target",
 }
 
@@ -210,6 +216,7 @@ var conditionMeanings = map[string]string{
 	"-mtime -7": "it was written in the last 7 days", "-mtime -90": "it was written in the last 90 days",
 	"-not -links 1": "it has several hard links", "-not -readable ": "it cannot be listed", "-not -executable ": "it cannot be entered",
 	"-not -mtime -8": "it was not written in the last 8 days", "-mtime -1": "it was written in the last day",
-	"-type d": "it is a directory", "-not -inum 256": "it is no Btrfs subvolume", "-not -size +256k": "it is at most 256 KiB",
+	"-not -type l": "it is no symlink",
+	"-type d":      "it is a directory", "-not -inum 256": "it is no Btrfs subvolume", "-not -size +256k": "it is at most 256 KiB",
 	"-not -type s": "it is not a socket", "-not -uid {uid}": "it does not belong to the given user",
 }

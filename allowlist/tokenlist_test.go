@@ -57,6 +57,19 @@ var lexers = []lexer{
 		{what: "Keywords", pattern: `name|include|services|image|ports|networks|ipv4_address|network_mode(: host)?` +
 			`|profiles|extends|provider|scale|replicas|deploy|<<|\\[xu]|[&!]`},
 	}},
+	{"Compose's ports and addresses", argv{composeClaims}, []lexerToken{
+		{what: "A published port or a fixed address, which can be a variable's default", pattern: `-?([0-9]+(-[0-9]+)?|<ipv4>)\}?`},
+		{what: "Keywords", pattern: `ports|ipv4_address|[$&,\[{]`},
+	}},
+	{"Compose's inputs", argv{composeReferences}, []lexerToken{
+		{what: "A path", pattern: `[\w./$}{:~@+-]+`},
+		{what: "Keywords", pattern: `include|extends|env_file|required: false|[,\[]`},
+	}},
+	{"Env files", argv{envClaims}, []lexerToken{
+		{what: "A port", pattern: `[0-9]{1,5}`},
+		{what: "A private address", pattern: `(10\.[0-9]+|172\.(1[6-9]|2[0-9]|3[01])|192\.168)\.[0-9]+\.[0-9]+`},
+		{what: "Keywords", pattern: `[=:$]`},
+	}},
 	{"dnsmasq", argv{dnsmasqFilter}, []lexerToken{
 		dhcpOption,
 		{what: "A setting that names a file", pattern: `(conf-(file|dir)|dhcp-(leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)( = <dhcp-file>)?`},

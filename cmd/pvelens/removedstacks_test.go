@@ -116,6 +116,9 @@ func TestAStackThatRanOnlyBrieflyIsTheCause(t *testing.T) {
 
 const cloud = "file /opt/cloud/compose.yaml 900h\nservice app cloud:30 8081:80\nvolume cloud_data cloud\n"
 
+// cloudExample has that stack's name, but neither its place nor its image.
+var cloudExample = strings.Replace(cloud, "/opt/", "/root/examples/", 1)
+
 var cloudSite = map[string]string{
 	"birch/root/evidence/guest-101-files/etc/nginx/sites-enabled/all": "server { listen 443 ssl; server_name cloud.example.org; " +
 		"location / { proxy_pass http://10.20.0.103:8081; } }\n",
@@ -132,7 +135,7 @@ func TestLeftoversShowThatAnUnseenStackRan(t *testing.T) {
 	lab.expect("ip stack/cloud", exitFailed, "stack cloud in CT 103 (apps) was taken down", "!last seen")
 	lab.expect("stacks", exitOK, "shop", "cloud CT 103 (apps) removed 8081 /opt/cloud", "cloud_data")
 
-	example := newShopLab(t, cloud, cloudSite)
+	example := newShopLab(t, cloudExample, cloudSite)
 	example.expect("stacks", exitOK, "!cloud")
 	example.expect("why cloud.example.org", exitFailed, "!taken down")
 }
@@ -211,7 +214,7 @@ func TestTheAddressOfARemovedStackIsNotFree(t *testing.T) {
 	entries := map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"}
 	lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n", entries)
 	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103 (apps), which was taken down")
-	newShopLab(t, "", entries).expect("ip 10.20.0.53", exitOK, "!reserved", "!stack dns")
+	newShopLab(t, "", entries).expect("ip 10.20.0.53", exitOK, "reserved", "the file /opt/dns/compose.yaml in CT 103", "!stack dns")
 }
 
 // newRemovedDNSLab has the removed stack dns, whose file claims port 8053 and the address 10.20.0.53.
@@ -246,7 +249,7 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 			})
 			lab.expect("ip 10.20.0.53 -q", exitIncomplete, "Compose files in CT 103")
 			lab.expect("ports free 103 8053 -q", exitIncomplete, "Compose files did not finish")
-			lab.expect("stacks", exitOK, "Files not read CT 103")
+			lab.expect("stacks", exitIncomplete, "Files not read CT 103", "!symlink")
 			for _, file := range []string{"lab.html", "lab.md"} {
 				path := filepath.Join(t.TempDir(), file)
 				lab.typed("report " + path)
@@ -272,11 +275,15 @@ func TestARemovedStackThatCannotBeReadFreesNothing(t *testing.T) {
 	}
 	withFile(start+"    networks:\n      lan:\n        ipv4_address: ${ADDRESS}\n").expect("ip 10.20.0.53 -q", exitIncomplete, "stack dns in CT 103")
 	withFile(start).expect("ip 10.20.0.53 -q", exitOK)
-	withFile(start).expect("ports free 103 8053", exitIncomplete, "lxc-proxy-files was not recorded", "!stack dns")
+	withFile(start).expect("ports free 103 8053", exitOK, "Port 8053 is free")
 
 	refused := withFile(`{"services": {"dns": {"image": "pihole:6", "ports": ["8053:80"]}}}`)
-	refused.expect("ports free 103 8053 -q", exitIncomplete, "stack dns")
-	refused.expect("stacks", exitOK, "!dns")
+	refused.expect("ports free 103 8053 -q", exitFailed, "/opt/dns/compose.yaml names it")
+	refused.expect("stacks", exitOK, "dns CT 103 (apps) removed")
+
+	unread := withFile(start + "    ports:\n      - ${WEB}:80\n")
+	unread.expect("ports free 103 8053 -q", exitIncomplete, "stack dns", "/opt/dns/compose.yaml", "bring the stack up")
+	unread.expect("ip 10.20.0.53 -q", exitOK)
 }
 
 func TestOtherCommandsSearchNoDisk(t *testing.T) {
@@ -312,7 +319,7 @@ func TestASiteDoesNotStandInForItsRemovedStack(t *testing.T) {
 	lab.expect("show cloud", exitFailed, "stack cloud", "was taken down")
 	lab.expect("why cloud", exitFailed, "because its stack cloud was taken down")
 	lab.expect("show cloud.example.org", exitOK, "cloud.example.org")
-	newShopLab(t, cloud, cloudSite).expect("show cloud", exitOK, "cloud.example.org", "!taken down")
+	newShopLab(t, cloudExample, cloudSite).expect("show cloud", exitOK, "cloud.example.org", "!taken down")
 }
 
 func TestAGuestsStacksCanBeFiltered(t *testing.T) {

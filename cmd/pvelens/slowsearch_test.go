@@ -29,31 +29,19 @@ func newSlowDiskLab(t *testing.T, disk func(ctx context.Context, seconds string)
 func TestFreeWaitsForASlowSearch(t *testing.T) {
 	t.Parallel()
 	lab := newSlowDiskLab(t, func(_ context.Context, seconds string) bool { return seconds == "9" })
-	lab.expect("stacks", exitOK, "!dns", "Files not read CT 103")
+	lab.expect("stacks", exitOK, "dns", "!Files not read")
 	lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")
 	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103")
-	lab.expect("ports free 103 8053-8054 -q", exitIncomplete, "Port 8054 shows no sign of use", "!Compose files") // a proxy is not recorded
+	lab.expect("ports free 103 8053-8054 -q", exitOK, "8054")
 }
 
-func TestAListDoesNotWaitForADiskThatWasSlow(t *testing.T) {
+func TestAListIsIncompleteOnlyWhileItsSearchIsTooSlow(t *testing.T) {
 	t.Parallel()
-	var isSlow, hangs, wasAwaited atomic.Bool
-	lab := newSlowDiskLab(t, func(ctx context.Context, _ string) bool {
-		if hangs.Load() {
-			<-ctx.Done()
-			wasAwaited.Store(ctx.Err() == context.DeadlineExceeded)
-		}
-		return !isSlow.Load()
-	})
+	var isSlow atomic.Bool
+	lab := newSlowDiskLab(t, func(context.Context, string) bool { return !isSlow.Load() })
 	isSlow.Store(true)
-	lab.expect("stacks", exitOK, "shop", "Files not read CT 103")
-	hangs.Store(true)
-	lab.expect("stacks", exitOK, "shop", "Files not read CT 103")
-	if wasAwaited.Load() {
-		t.Error("the list has waited for the search until its deadline")
-	}
-	hangs.Store(false)
+	lab.expect("stacks", exitIncomplete, "shop", "Files not read CT 103")
+	lab.expect("stacks -o csv", exitIncomplete, "shop")
 	isSlow.Store(false)
-	lab.expect("stacks --state removed", exitOK, "dns")
 	lab.expect("stacks", exitOK, "dns", "!Files not read")
 }

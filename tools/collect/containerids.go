@@ -20,8 +20,6 @@ type storedList struct {
 	Seen []SeenContainer `json:"seen,omitempty"`
 	// Stacks has those of the last inspection, followed by those that were taken down.
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
-	// SlowAt is set if the last search for Compose files ran out of time.
-	SlowAt time.Time `json:"slow_at,omitzero"`
 }
 
 const bundlePause = 24 * time.Hour
@@ -56,7 +54,7 @@ func readList(file string) (list storedList) {
 	return list
 }
 
-// storeList ignores errors, because the file is only a cache.
+// storeList ignores errors. doctor reports them, and the ports and addresses in a stack's files stay taken without it.
 func (s *Session) storeList(file string, list storedList) {
 	if file != "" && os.MkdirAll(s.History, 0o700) == nil {
 		_ = statefile.Replace(file, "", statefile.JSON(list))

@@ -2,7 +2,6 @@ package collect
 
 import (
 	"strconv"
-	"time"
 
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
@@ -14,9 +13,7 @@ type Patience int
 const (
 	// WaitBriefly accepts the usual limit of the search.
 	WaitBriefly Patience = iota
-	// WaitUnlessSlow is for lists, which hardly wait on a machine whose last search ran out of time.
-	WaitUnlessSlow
-	// WaitUntilSure is for an answer that calls something free. A search that ran out of time is repeated
+	// WaitUntilSure is for the list of stacks, and an answer that calls something free. A search that ran out of time is repeated
 	// with a longer limit.
 	WaitUntilSure
 )
@@ -41,36 +38,3 @@ func cutSearch() stackfiles.Machine {
 }
 
 func slowSearch() error { return Errorf(show.Timeout, "the search did not finish in time") }
-
-// slowSearchMemory is how long lists take a machine for slow, unless a search ends in time.
-const slowSearchMemory = 24 * time.Hour
-
-func (s *Session) hadSlowSearch(p *DockerPlace) bool {
-	return time.Since(readList(s.seenFile(p)).SlowAt).Abs() < slowSearchMemory
-}
-
-func (s *Session) rememberSearch(p *DockerPlace, isSlow bool) {
-	file := s.seenFile(p)
-	list := readList(file)
-	switch {
-	case isSlow:
-		list.SlowAt = time.Now()
-	case list.SlowAt.IsZero():
-		return
-	default:
-		list.SlowAt = time.Time{}
-	}
-	s.storeList(file, list)
-}
-
-// searchEndsSoon waits a moment for a search that began beside the list of containers, since a disk is often
-// slow only once.
-func (s *Session) searchEndsSoon(p *DockerPlace) bool {
-	const moment = 200 * time.Millisecond
-	select {
-	case <-s.readAhead(p, cacheSearch):
-		return true
-	case <-time.After(moment):
-		return false
-	}
-}

@@ -28,13 +28,7 @@ func (s *Session) StackFiles(p *DockerPlace, patience Patience) (stackfiles.Mach
 	if !p.hasRootDocker() {
 		return stackfiles.Machine{}, nil
 	}
-	if patience == WaitUnlessSlow && s.hadSlowSearch(p) && !s.searchEndsSoon(p) {
-		return cutSearch(), slowSearch()
-	}
 	m, searchErr := s.searchDisks(p, usualSearch(p))
-	if searchErr == nil {
-		s.rememberSearch(p, m.IsCut)
-	}
 	if m.IsCut && patience == WaitUntilSure {
 		m, searchErr = s.searchDisks(p, longSearch)
 	}

@@ -49,8 +49,7 @@ type Stack struct {
 	// Differs is absent if no difference from its files was found, but not everything could be compared.
 	Differs     *bool                   `json:"differs,omitempty"`
 	Differences []model.StackDifference `json:"differences,omitempty"`
-	// MissingFiles are those of ConfigFiles that certainly no longer exist.
-	MissingFiles []string `json:"missing_files,omitempty"`
+	model.FileVerdict
 	// The others are set for a stack that was taken down.
 	model.StackRemoval
 	FormerImages []string `json:"former_images,omitempty"`

@@ -8,10 +8,11 @@ import (
 )
 
 // SetFiles adds what a stack's files show. members have the paths of the machine.
-func (r *Stack) SetFiles(members []model.Container, differences []model.StackDifference, isCompared bool) {
+func (r *Stack) SetFiles(members []model.Container, differences []model.StackDifference, verdict model.FileVerdict) {
 	located := model.StackOf(members, r.Project)
 	r.WorkingDirs, r.ConfigFiles, r.PathsIn, r.Differences = located.WorkingDirs, located.ConfigFiles, located.PathsIn, differences
-	if differs := len(differences) > 0; differs || isCompared {
+	r.FileVerdict = verdict
+	if differs := len(differences) > 0; differs || verdict.Unknown == nil {
 		r.Differs = &differs
 	}
 }

@@ -20,6 +20,12 @@ func (r *Stack) Tables() []show.Table {
 		return r.Below(r.removalTable())
 	}
 	facts := show.Table{}.Noted(show.Beside("Differs", show.Texts(r.Differences)...)...)
+	if r.Preview != "" {
+		facts = facts.NotedCommand("Preview", r.Preview)
+	}
+	if r.Unknown != nil {
+		facts = facts.Noted("Not compared\t" + r.Unknown.Reason)
+	}
 	for _, f := range r.Findings {
 		if f.Severity != Info && f.Code != "VOLUME_NOT_IN_BACKUP" { // which the mounts show
 			facts = facts.Noted("Problem\t" + cmp.Or(f.Summary, f.Message))

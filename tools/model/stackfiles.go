@@ -69,7 +69,7 @@ const (
 	DiffersByPort    DifferenceKind = "port"
 	DiffersByOrphan  DifferenceKind = "orphan"  // a container's service is not in its files
 	DiffersByMissing DifferenceKind = "missing" // a service has no container
-	DiffersByTime    DifferenceKind = "newer"   // nothing else is known than that a file is newer than the containers
+	DiffersByTime    DifferenceKind = "newer"   // an input is newer than all containers
 )
 
 // A StackDifference is one between a stack's containers and its files. For ports, InFile and InContainer list
@@ -92,12 +92,14 @@ func (d StackDifference) String() string {
 		return service + " has the tag " + show.ID(tag) + ", but its file says " + show.ID(wantedTag)
 	case d.Kind == DiffersByImage:
 		return service + " has the image " + show.ID(d.InContainer) + ", but its file says " + show.ID(d.InFile)
+	case d.Kind == DiffersByOrphan && d.File != "":
+		return service + " is an orphan: it was made from " + show.ID(d.File) + ", which the stack no longer uses"
 	case d.Kind == DiffersByOrphan:
 		return service + " is an orphan: it has a container, but is not in the file"
 	case d.Kind == DiffersByMissing:
 		return service + " is in the file, but has no container"
 	case d.Kind == DiffersByTime:
-		return show.ID(d.File[strings.LastIndex(d.File, "/")+1:]) + " is newer than the containers; it was changed at " + d.ModifiedAt
+		return show.ID(d.File) + " is newer than the containers; it was changed at " + d.ModifiedAt
 	case d.InFile == "":
 		return service + " publishes " + d.InContainer + ", which its file lacks"
 	case d.InContainer == "":

@@ -17,6 +17,9 @@ func (a *anonymiser) compose(stdout string) string {
 		if file, token, isToken := strings.Cut(record, ":"); isToken && strings.HasPrefix(file, "/") {
 			return a.text(file) + ":" + a.text(token)
 		}
+		if token, isNumbered := strings.CutPrefix(record, "1:"); isNumbered { // after a path that ends with NUL
+			return "1:" + a.text(token)
+		}
 		return a.text(record)
 	})
 }

@@ -53,6 +53,7 @@ type Book struct {
 	unread       []unreadServer
 
 	ofStacks           map[netip.Addr]bool          // reserved for a stack that does not hold it now
+	inFiles            map[netip.Addr]string        // the first Compose or env file that names it
 	recalledContainers map[netip.Addr]*model.Holder // those of recalled that are containers
 
 	mu            sync.Mutex // guests and containers are asked side by side
@@ -189,6 +190,7 @@ func (b *Book) reserved(source string, a netip.Addr) bool {
 // known are the addresses of some networks of which anything is known, in their order.
 func (b *Book) known(networks ...netip.Prefix) []netip.Addr {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(b.holders)), maps.Keys(b.seen))
+	all = slices.AppendSeq(all, maps.Keys(b.inFiles))
 	all = slices.AppendSeq(all, maps.Keys(b.recalled))
 	all = slices.AppendSeq(all, maps.Keys(b.lastUses))
 	show.Sort(all, netip.Addr.Compare)
@@ -211,6 +213,9 @@ func (b *Book) view(a netip.Addr) model.AddressView {
 
 func (b *Book) holdersOf(a netip.Addr) []model.Holder {
 	holders := slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun))
+	if file := b.inFiles[a]; file != "" && len(holders) == 0 { // files also name the addresses of other machines
+		return []model.Holder{{Detail: file, Source: sourceDocker, Address: a}}
+	}
 	// The last reservation is the one that an answer names, and a stack says more than its former container.
 	holders = show.ProblemsFirst(holders, func(h model.Holder) bool { return !b.ofStacks[a] || h.Source != sourceDocker })
 	if b.containerAt(a) != nil { // which the profile may list as a device

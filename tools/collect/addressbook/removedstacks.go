@@ -1,7 +1,7 @@
 package addressbook
 
 import (
-	"fmt"
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -9,14 +9,21 @@ import (
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/model/stackstate"
 	"pvelens/tools/show"
 )
 
-// reserveForStacks reserves the fixed addresses that stacks take when they are next brought up.
+// reserveForStacks reserves the fixed addresses that stacks take when they are next brought up, and notes those that
+// any other file names.
 func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
-	b.ofStacks = map[netip.Addr]bool{}
+	b.ofStacks, b.inFiles = map[netip.Addr]bool{}, map[netip.Addr]string{}
 	for _, r := range runtimes {
 		b.doubtStackFiles(r)
+		for _, file := range r.Naming.Files {
+			for _, address := range file.Addresses.Values {
+				b.inFiles[address] = cmp.Or(b.inFiles[address], "the file "+show.ID(file.Path)+" in "+r.Name())
+			}
+		}
 		var held []netip.Addr
 		for _, c := range r.Containers {
 			for _, n := range c.Networks {
@@ -29,47 +36,41 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 				detail = "stack " + show.ID(stack.Name) + " in " + r.Name() + ", which was taken down"
 			}
 			for _, address := range stack.Addresses {
-				if !slices.Contains(held, address) {
+				if file := stack.FileWith(address); !slices.Contains(held, address) {
 					b.ofStacks[address] = true
-					b.reserve(sourceDocker, address, "%s", detail)
+					b.reserve(sourceDocker, address, "%s%s", detail, show.If(file != "", " ("+show.ID(file)+")"))
 				}
 			}
 		}
 	}
 }
 
-// doubtStackFiles notes the fixed addresses that could not be read. Few files have any, so one that was not
-// understood casts doubt only on the networks that its machine's Docker has on the LAN.
+// doubtStackFiles notes the fixed addresses that could not be read.
 func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Unanswered != nil {
-		b.miss("the Compose files in %s: %s", r.Name(), collect.AsError(r.Unanswered).Message)
+		b.miss("the Compose files in %s: %s; try again", r.Name(), collect.AsError(r.Unanswered).Message)
 	}
-	const step = "bring it up, or move its files"
-	var doubts []string
-	for _, name := range r.Unreadable {
-		doubts = append(doubts, fmt.Sprintf("stack %s in %s has left a volume, and its file could not be read; %s", show.ID(name), r.Name(), step))
+	const value = "a fixed address"
+	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
+		b.missWithin(r, doubts.AddressScope, "a file in "+r.Name()+": "+doubts.AddressDoubt.Text(value, ""))
 	}
 	for _, stack := range r.Stacks {
-		who := "stack " + show.ID(stack.Name) + " in " + r.Name()
-		switch {
-		case stack.Removal != nil && stack.HidesAddress:
-			b.miss("%s was taken down, and its fixed address could not be read; %s", who, step)
-		case stack.Removal != nil && stack.MayHideAddress:
-			doubts = append(doubts, who+" was taken down, and its networks could not be read; "+step)
-		case stack.MayHideAddress:
-			doubts = append(doubts, who+" has a newer file, whose networks could not be read; recreate its containers")
+		if cause := stack.AddressDoubt.Cause; cause != stackstate.NoDoubt && cause != stackstate.NoSearch {
+			b.missWithin(r, stack.AddressScope, "stack "+show.ID(stack.Name)+" in "+r.Name()+": "+stack.AddressDoubt.Text(value, stack.Remedy()))
 		}
 	}
-	if doubts == nil {
+}
+
+func (b *Book) missWithin(r stackread.Runtime, scope stackstate.Scope, doubt string) {
+	if scope == stackstate.AnyNetwork {
+		b.miss("%s", doubt)
 		return
 	}
 	networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(r.DockerPlace)}) // surveyRuntimes reports a failure
 	for _, network := range networks {
-		if !network.IsOnLAN {
-			continue
-		}
 		for _, subnet := range network.Subnets {
-			for _, doubt := range doubts {
+			isPublic := subnet.Addr().Is4() && !subnet.Addr().IsPrivate()
+			if network.IsOnLAN && (scope == stackstate.DockerLANs || isPublic) {
 				b.missOn(subnet, "%s", doubt)
 			}
 		}

@@ -22,8 +22,8 @@ type Runtime struct {
 	IsSearched bool
 	// Unanswered is set if the machine did not answer the search, or did not finish it.
 	Unanswered error
-	// Unreadable names the stacks that may have been taken down, but whose files could not be read.
-	Unreadable []string
+	// Naming has the ports and addresses in all its files.
+	Naming stackstate.Naming
 	// Files is what the search has found.
 	Files stackfiles.Search
 }
@@ -42,7 +42,8 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 			s.RememberStackFiles(p, f.Checked())
 		}
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
-		return Runtime{p, f.Stacks(), isSearched, err, f.Unreadable(), f.Files.Search}
+		stacks := f.Stacks()
+		return Runtime{p, stacks, isSearched, err, f.Naming(stacks), f.Files.Search}
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
 
@@ -38,6 +39,8 @@ type Claim struct {
 	// Name is that of the service, container, stack or site.
 	Name   string `json:"name,omitempty"`
 	Reason string `json:"reason"`
+	// File is the Compose file or env file that names the port.
+	File string `json:"file,omitempty"`
 	// Unsure is set if the claim may be on another port or machine.
 	Unsure bool `json:"unsure,omitempty"`
 
@@ -103,7 +106,7 @@ func HidesPorts(c model.Container) bool {
 // OfStack returns the ports that a stack takes when it is next brought up.
 func OfStack(h services.Host, stack stackstate.Stack) []Claim {
 	return show.Each(stack.Claims, func(c stackstate.Claim) Claim {
-		claim := Claim{Port: c.Port.HostPort, PortEnd: c.Port.HostPortEnd, Protocol: procfs.Protocol(c.Port.Protocol), Kind: StackFile, Name: stack.Name, Unsure: c.IsDefault}
+		claim := Claim{Port: c.Port.HostPort, PortEnd: c.Port.HostPortEnd, Protocol: procfs.Protocol(c.Port.Protocol), Kind: StackFile, Name: stack.Name, File: c.File}
 		switch name := show.ID(stack.Name); c.Reason {
 		case stackstate.TakenDown:
 			claim.Kind, claim.Reason = RemovedStack, "stack "+name+", which was taken down, publishes it"
@@ -112,10 +115,32 @@ func OfStack(h services.Host, stack stackstate.Stack) []Claim {
 		case stackstate.NoContainer:
 			claim.Reason = "the file of stack " + name + " gives it to " + show.ID(c.Service) + ", which has no container"
 		}
-		claim.Reason += show.If(c.IsDefault, "; a variable may set another port")
+		claim.Reason += show.If(c.File != "", " ("+show.ID(c.File)+")")
 		return claim.On(h)
 	})
 }
+
+// OfFiles returns the ports that some files name, each with the first file that does.
+func OfFiles(h services.Host, files []stackfiles.File) (claims []Claim) {
+	isNamed := map[stackfiles.PortRange]bool{}
+	for _, file := range files {
+		for _, ports := range file.Ports.Values {
+			if isNamed[ports] {
+				continue
+			}
+			isNamed[ports] = true
+			claim := Claim{Port: ports.First, Kind: StackFile, File: file.Path, Reason: show.ID(file.Path) + " names it"}
+			if ports.Last > ports.First {
+				claim.PortEnd = ports.Last
+			}
+			claims = append(claims, claim.On(h))
+		}
+	}
+	return claims
+}
+
+// IsMention reports whether a file names the port, but for no known stack.
+func (c Claim) IsMention() bool { return c.Kind == StackFile && c.Name == "" }
 
 // OfLastUsers returns the ports on which scans have seen the services of a host.
 func OfLastUsers(h services.Host, owners []services.Service, now time.Time) (claims []Claim) {

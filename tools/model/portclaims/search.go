@@ -74,13 +74,13 @@ func Search(claims []Claim, within Range, count int) (r Result) {
 	return r
 }
 
-// Covering returns the claims on a port. It names the last user only if nothing on its machine has the port now.
+// Covering returns the claims on a port. It names the last user, or a file alone, only if nothing on its machine has the port now.
 func Covering(claims []Claim, port int) []Claim {
 	own := show.Only(claims, func(c Claim) bool { return c.Covers(port) })
 	return show.Only(own, func(c Claim) bool {
 		isPresent := func(other Claim) bool {
-			return other.Subject == c.Subject && other.Kind != LastUser && other.Kind != Proxy && !other.Unsure
+			return other.Subject == c.Subject && other.Kind != LastUser && other.Kind != Proxy && !other.Unsure && !other.IsMention()
 		}
-		return c.Kind != LastUser || !slices.ContainsFunc(own, isPresent)
+		return c.Kind != LastUser && !c.IsMention() || !slices.ContainsFunc(own, isPresent)
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
@@ -19,26 +18,36 @@ type comparison struct {
 	Stack
 	// services are the members that "compose up" has made.
 	services []model.Container
+	// uncompared has the IDs of those whose image or ports are not known to equal their files'.
+	uncompared map[string]bool
 }
 
 func (f Facts) compare(name string, members []model.Container) Stack {
 	c := comparison{Facts: f, Stack: Stack{Stack: description.StackOf(name, members), Members: members}}
 	c.services = show.Only(members, func(m model.Container) bool { return isService(m) && len(m.ConfigFiles) > 0 })
-	c.IsCompared, c.MissingFiles = len(c.services) > 0, f.missingFiles(members)
+	c.IsCompared, c.MissingFiles, c.uncompared = len(c.services) > 0, f.missingFiles(members), map[string]bool{}
 	for _, same := range show.Groups(c.services, func(m model.Container) string { return strings.Join(m.ConfigFiles, ",") }) {
 		c.compareFiles(same)
 	}
 	if len(c.services) == 0 { // "compose down" leaves the containers of "compose run"
+		c.unknown(model.UnknownWithoutFiles, "")
 		if runs := show.Only(members, isRun); len(runs) > 0 {
-			files := c.withOverride(filesOf(runs))
-			c.findClaims(files, c.Files.Project(files...), runs)
+			c.findClaims(c.withOverride(filesOf(runs)))
+			c.doubt(c.inputsOf(runs), runs, true)
 		}
 	}
-	if len(c.Differences) == 0 {
-		c.findNewerFiles()
+	c.findLeftovers()
+	for _, beside := range show.Groups(c.services, func(m model.Container) string { return m.WorkingDir }) {
+		inputs := c.inputsOf(beside)
+		c.compareTimes(inputs, beside)
+		c.doubt(inputs, beside, c.mayBeEdited(inputs, beside))
 	}
+	if len(c.Differences) > 0 {
+		c.Unknown = nil
+	}
+	isByTime := func(d model.StackDifference) int { return model.BoolInt(d.Kind == model.DiffersByTime) }
 	show.Sort(c.Differences, func(a, b model.StackDifference) int {
-		return cmp.Or(strings.Compare(string(a.Kind), string(b.Kind)), strings.Compare(a.Service, b.Service))
+		return cmp.Or(isByTime(a)-isByTime(b), strings.Compare(string(a.Kind), string(b.Kind)), strings.Compare(a.Service, b.Service))
 	})
 	return c.Stack
 }
@@ -59,20 +68,20 @@ func (c *comparison) readings(same []model.Container) [][]string {
 
 // compareFiles takes containers with the same files, and keeps the differences on which all readings agree.
 func (c *comparison) compareFiles(same []model.Container) {
-	var agreed []model.StackDifference
-	for i, files := range c.readings(same) {
-		project := c.Files.Project(files...)
-		found := c.differences(project, same)
+	var agreed, all []model.StackDifference
+	readings := c.readings(same)
+	for i, files := range readings {
+		found := c.differences(c.Files.Project(files...), same)
 		if i == 0 {
 			agreed = found
 		}
-		for _, d := range found {
-			c.IsCompared = c.IsCompared && slices.Contains(agreed, d)
-		}
-		before := len(agreed)
-		agreed = show.Only(agreed, func(d model.StackDifference) bool { return slices.Contains(found, d) })
-		c.IsCompared = c.IsCompared && len(agreed) == before
-		c.findClaims(files, project, same)
+		agreed, all = show.Only(agreed, func(d model.StackDifference) bool { return slices.Contains(found, d) }), append(all, found...)
+		c.findClaims(files)
+	}
+	if slices.ContainsFunc(all, func(d model.StackDifference) bool { return !slices.Contains(agreed, d) }) {
+		widest := readings[len(readings)-1]
+		c.IsCompared = false
+		c.unknown(model.UnknownByOverride, widest[len(widest)-1])
 	}
 	for _, d := range agreed {
 		if !slices.Contains(c.Differences, d) { // as for each replica
@@ -89,7 +98,7 @@ func (c *comparison) differences(p stackfiles.Project, same []model.Container) (
 	}
 	isSure(p.Services.IsKnown)
 	for _, m := range same {
-		service := serviceIn(p, m.Service)
+		service, isKnown := serviceIn(p, m.Service), false
 		switch {
 		case service == nil && p.Services.IsKnown:
 			found = append(found, model.StackDifference{Kind: model.DiffersByOrphan, Service: m.Service})
@@ -97,9 +106,10 @@ func (c *comparison) differences(p stackfiles.Project, same []model.Container) (
 		case service != nil && isSure(m.Told != nil && m.Runtime == ""):
 			image, isImageKnown := imageDifference(*service, m)
 			ports, arePortsKnown := portDifference(*service, m, p.HasInclude)
-			isSure(isImageKnown && arePortsKnown)
+			isKnown = isSure(isImageKnown && arePortsKnown)
 			found = slices.Concat(found, image, ports)
 		}
+		c.uncompared[m.ID] = c.uncompared[m.ID] || !isKnown
 	}
 	// A stack that has moved keeps containers whose labels name the old copy of its file.
 	hasOneDirectory := !slices.ContainsFunc(c.services, func(m model.Container) bool { return m.WorkingDir != same[0].WorkingDir })
@@ -178,69 +188,43 @@ func without(all, others []string) []string {
 	})
 }
 
-// findNewerFiles goes by the newest container, because Compose replaces only those that an edit concerns.
-func (c *comparison) findNewerFiles() {
-	isUndated := func(m model.Container) bool { return createdAt(m).IsZero() }
-	for _, beside := range show.Groups(c.services, func(m model.Container) string { return m.WorkingDir }) {
-		if slices.ContainsFunc(beside, isUndated) {
-			c.IsCompared = false
+// findLeftovers adds the containers that were made from other files than the newest one, if its files lack their service.
+func (c *comparison) findLeftovers() {
+	dated := show.Only(c.services, c.isDated)
+	if len(dated) == 0 {
+		return
+	}
+	newest := slices.MaxFunc(dated, byCreation)
+	current := filesOf([]model.Container{newest})
+	services := servicesOf(c.inputsOf([]model.Container{newest}))
+	for _, m := range c.services {
+		former := show.Only(filesOf([]model.Container{m}), func(file string) bool { return !slices.Contains(current, file) })
+		if len(former) == 0 || !services.IsKnown || slices.Contains(services.Value, m.Service) || c.isDated(m) && byCreation(m, newest) >= 0 {
 			continue
 		}
-		newest := slices.MaxFunc(show.Each(beside, createdAt), time.Time.Compare)
-		for _, name := range c.withOverride(filesOf(beside)) {
-			if file, _ := c.Files.File(name); file.ModifiedAt.After(newest) {
-				c.Differences = append(c.Differences, model.StackDifference{Kind: model.DiffersByTime, File: name, ModifiedAt: show.At(file.ModifiedAt.Unix())})
-			}
-		}
+		c.Differences = slices.DeleteFunc(c.Differences, func(d model.StackDifference) bool { return d.Service == m.Service })
+		c.Differences = append(c.Differences, model.StackDifference{Kind: model.DiffersByOrphan, Service: m.Service, File: former[0]})
 	}
 }
 
 // findClaims adds the ports in some files that the stack's containers lack.
-func (c *comparison) findClaims(files []string, p stackfiles.Project, same []model.Container) {
+func (c *comparison) findClaims(files []string) {
+	p := c.Files.Project(files...)
 	c.note(p.Services.Value)
+	var published []model.ContainerPort
+	for _, m := range c.Members {
+		if published = append(published, m.HostPorts()...); isService(m) { // Docker publishes only one port of a range, and none on a macvlan network
+			published = append(published, m.ConfiguredPorts()...)
+		}
+	}
 	isPublished := func(port model.ContainerPort) bool {
-		return slices.ContainsFunc(c.Members, func(m model.Container) bool {
-			ports := m.HostPorts()
-			if isService(m) { // Docker publishes only one port of a range, and none on a macvlan network
-				ports = slices.Concat(ports, m.ConfiguredPorts())
-			}
-			return slices.ContainsFunc(ports, func(own model.ContainerPort) bool { return covers(own, port) })
-		})
+		return slices.ContainsFunc(published, func(own model.ContainerPort) bool { return covers(own, port) })
 	}
 	for _, service := range p.Services.Value {
-		own := c.containersOf(service.Name)
-		if own == nil {
-			c.claim(service, NoContainer, isPublished)
-		} else {
-			if !c.isEditedSince(files, own) { // so its variables have had their say
-				service.DefaultPorts = nil
-			}
-			c.claim(service, NotApplied, isPublished)
+		reason := NotApplied
+		if c.containersOf(service.Name) == nil {
+			reason = NoContainer
 		}
-		isPending := own == nil && !service.HasProfiles.Value || c.isEditedSince(files, own)
-		if isPending && (!service.Ports.IsKnown || len(service.DefaultPorts) > 0) {
-			c.Doubt = EditNotRead
-		}
+		c.claim(service, c.found(files), reason, isPublished)
 	}
-	if c.isEditedAfter(files, slices.MaxFunc(show.Each(same, createdAt), time.Time.Compare)) {
-		c.doubtAddresses(p)
-	}
-	switch isUnread := func(file string) bool { return !c.has(file) && !c.Files.Lacks(file) }; {
-	case !same[0].HasManagerPaths && slices.ContainsFunc(files, isUnread):
-		c.Doubt = FileNotRead
-	case !p.Services.IsKnown && c.isEditedSince(files, same):
-		c.Doubt = EditNotRead
-	}
-}
-
-// isEditedSince reports whether a file is newer than any of some containers.
-func (f Facts) isEditedSince(files []string, containers []model.Container) bool {
-	return slices.ContainsFunc(containers, func(m model.Container) bool { return f.isEditedAfter(files, createdAt(m)) })
-}
-
-func (f Facts) isEditedAfter(files []string, at time.Time) bool {
-	return slices.ContainsFunc(files, func(name string) bool {
-		file, _ := f.Files.File(name)
-		return file.ModifiedAt.After(at)
-	})
 }

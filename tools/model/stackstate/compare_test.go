@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -19,7 +20,7 @@ const (
 
 func verdictOn(s *Stack) string {
 	if len(s.Differences) == 0 {
-		return show.Either(s.IsCompared, "same", "unknown")
+		return show.Either(s.Unknown == nil, "same", "unknown")
 	}
 	return strings.Join(show.Each(s.Differences, func(d model.StackDifference) string { return show.Join(" ", string(d.Kind), d.Service) }), ", ")
 }
@@ -41,10 +42,10 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"another registry":      {func(m *machine) { m.web().Image.Value = "ghcr.io/nginx:1.27" }, "image web"},
 		"a full name":           {func(m *machine) { m.web().Image.Value = "docker.io/library/nginx:1.27" }, "same"},
 		"an implied latest":     {func(m *machine) { m.web().Image.Value, m.containers[0].Image = "nginx", "nginx:latest" }, "same"},
-		"a digest added":        {func(m *machine) { m.web().Image.Value += digest }, "unknown"},
+		"a digest added":        {func(m *machine) { m.web().Image.Value += digest }, "same"},
 		"one digest":            {func(m *machine) { m.web().Image.Value, m.containers[0].Image = "nginx:1"+digest, "nginx"+digest }, "same"},
-		"made from an ID":       {func(m *machine) { m.containers[0].Image = digest[1:] }, "unknown"},
-		"a variable":            {func(m *machine) { m.web().Image = stackfiles.Fact[string]{} }, "unknown"},
+		"made from an ID":       {func(m *machine) { m.containers[0].Image = digest[1:] }, "same"},
+		"a variable":            {func(m *machine) { m.web().Image = stackfiles.Fact[string]{} }, "same"},
 		"a built image":         {func(m *machine) { m.web().Image.Value, m.containers[0].Image = "", "shop-web" }, "same"},
 		"a stopped old version": {func(m *machine) { m.containers[0].State, m.containers[0].Image = parse.StateExited, "nginx:1.1" }, "image web"},
 		"replicas": {func(m *machine) {
@@ -60,9 +61,9 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"every address":    {func(m *machine) { m.containers[0].Bindings[0].HostIP = "0.0.0.0" }, "same"},
 		"a default": {func(m *machine) {
 			m.web().Ports, m.web().DefaultPorts = stackfiles.Fact[[]stackfiles.Port]{}, []stackfiles.Port{tcp(2283, 80)}
-		}, "unknown"},
+		}, "same"},
 		"an internal network": {func(m *machine) { m.containers[0].Ports = []parse.Port{} }, "same"},
-		"the host's network":  {func(m *machine) { m.containers[0].NetworkMode, m.containers[0].Bindings = "host", []parse.Port{} }, "unknown"},
+		"the host's network":  {func(m *machine) { m.containers[0].NetworkMode, m.containers[0].Bindings = "host", []parse.Port{} }, "same"},
 		"a random port": {func(m *machine) {
 			random := binding("", 0, 5432)
 			random.Ephemeral = true
@@ -82,11 +83,19 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"an included service": {func(m *machine) {
 			m.run("shop", "cadvisor", "cadvisor", shopFile)
 			m.file(shopFile).HasInclude, m.file(shopFile).Services.IsKnown = true, false
-		}, "unknown"},
+		}, "same"},
 		"a child that only has the project": {func(m *machine) { m.run("shop", "", "helper") }, "same"},
 		"a service of a second file": {func(m *machine) {
 			m.write(extraFile, service("cadvisor", "cadvisor"))
 			m.run("shop", "cadvisor", "cadvisor", extraFile)
+		}, "same"},
+		"a service of a former file": {func(m *machine) {
+			m.write(extraFile, service("cadvisor", "cadvisor"))
+			m.run("shop", "cadvisor", "cadvisor", extraFile).Created = new(created.Add(-time.Hour))
+		}, "orphan cadvisor"},
+		"a kept service of a former file": {func(m *machine) {
+			m.write(extraFile, service("db", "postgres:17"))
+			m.containers[1].Compose.ConfigFiles, m.containers[1].Created = []string{extraFile}, new(created.Add(-time.Hour))
 		}, "same"},
 		"a service that moved to the override": {func(m *machine) {
 			m.write(overrideFile, service("cadvisor", "cadvisor"))
@@ -102,8 +111,8 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"a new service":      {func(m *machine) { m.declare(service("cache", "redis")) }, "missing cache"},
 		"a profile":          {func(m *machine) { m.declare(service("cache", "redis")).HasProfiles.Value = true }, "same"},
 		"no replicas":        {func(m *machine) { m.declare(service("cache", "redis")).MayHaveNoContainer = true }, "same"},
-		"an inheriting one":  {func(m *machine) { m.declare(stackfiles.Service{Name: "cache", Inherits: true}) }, "unknown"},
-		"an incomplete list": {func(m *machine) { m.declare(service("cache", "redis")); m.isPartial = true }, "unknown"},
+		"an inheriting one":  {func(m *machine) { m.declare(stackfiles.Service{Name: "cache", Inherits: true}) }, "same"},
+		"an incomplete list": {func(m *machine) { m.declare(service("cache", "redis")); m.isPartial = true }, "same"},
 		"a stopped service":  {func(m *machine) { m.containers[1].State = parse.StateExited }, "same"},
 		"a profile in the override": {func(m *machine) {
 			off := service("cache", "")
@@ -115,7 +124,7 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"an old copy that a kept container names": {func(m *machine) {
 			m.write("/root/shop/compose.yaml", service("db", "postgres:17"), service("cache", "redis"))
 			m.containers[1].Compose.WorkingDir, m.containers[1].Compose.ConfigFiles = "/root/shop", []string{"/root/shop/compose.yaml"}
-		}, "unknown"},
+		}, "same"},
 
 		"an applied override": {func(m *machine) {
 			m.write(overrideFile, service("web", "nginx:1.26"))
@@ -129,7 +138,7 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 
 		"another edit":    {func(m *machine) { m.file(shopFile).ModifiedAt = edited }, "newer"},
 		"an applied edit": {func(m *machine) { m.file(shopFile).ModifiedAt, m.containers[0].Created = edited, &now }, "same"},
-		"a known edit":    {func(m *machine) { m.file(shopFile).ModifiedAt, m.web().Image.Value = edited, "nginx:2" }, "image web"},
+		"a known edit":    {func(m *machine) { m.file(shopFile).ModifiedAt, m.web().Image.Value = edited, "nginx:2" }, "image web, newer"},
 		"only a time":     {func(m *machine) { *m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: edited} }, "newer"},
 		"only an old one": {func(m *machine) { *m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: written} }, "unknown"},
 		"no search":       {func(m *machine) { m.files = stackfiles.Machine{} }, "unknown"},
@@ -148,51 +157,43 @@ func TestPodmansImagesAndPortsAreNotCompared(t *testing.T) {
 	m.containers[0].Image = "quay.io/nginx/nginx:1.27"
 	f := m.facts()
 	f.Containers[0].Runtime = "podman"
-	if got := verdictOn(&f.Stacks()[0]); got != "unknown" {
+	if s := f.Stacks()[0]; s.Differences != nil || s.IsCompared {
+		got := verdictOn(&s)
 		t.Error(got)
 	}
 }
 
 func TestWhatFilesClaim(t *testing.T) {
-	variable := func(m *machine) {
-		m.web().Ports, m.web().DefaultPorts = stackfiles.Fact[[]stackfiles.Port]{}, []stackfiles.Port{tcp(2283, 80)}
-	}
 	for name, c := range map[string]struct {
 		change func(m *machine)
 		claims string
-		doubt  Doubt
 	}{
-		"nothing":             {func(*machine) {}, "", ""},
-		"an edit":             {func(m *machine) { m.web().Ports.Value[0].Published = 8081 }, "8081 not_applied", ""},
-		"a profile":           {func(m *machine) { m.declare(service("ui", "ui", tcp(9000, 80))).HasProfiles.Value = true }, "9000 no_container", ""},
-		"an unused override":  {func(m *machine) { m.write(overrideFile, service("web", "", tcp(9000, 80))) }, "9000 not_applied", ""},
-		"an applied variable": {variable, "", ""},
-		"an edited variable":  {func(m *machine) { variable(m); m.file(shopFile).ModifiedAt = edited }, "2283? not_applied", EditNotRead},
-		"an unread old file":  {func(m *machine) { m.file(shopFile).Project = stackfiles.Project{} }, "", ""},
-		"an unread edit":      {func(m *machine) { *m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: edited} }, "", EditNotRead},
-		"no search":           {func(m *machine) { m.files = stackfiles.Machine{} }, "", FileNotRead},
-		"a deleted file":      {func(m *machine) { m.delete(shopFile) }, "", ""},
-		"removed":             {func(m *machine) { m.down("shop") }, "8080 removed", ""},
-		"removed and edited":  {func(m *machine) { m.down("shop"); m.web().Ports.Value[0].Published = 8081 }, "8080 removed, 8081 removed", ""},
-		"removed, a variable": {func(m *machine) { variable(m); m.down("shop") }, "8080 removed, 2283? removed", ""},
-		"removed, edited unread": {func(m *machine) {
-			m.down("shop")
-			*m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: edited}
-		}, "8080 removed", RemovedNotRead},
+		"nothing":            {func(*machine) {}, ""},
+		"an edit":            {func(m *machine) { m.web().Ports.Value[0].Published = 8081 }, "8081 not_applied"},
+		"a profile":          {func(m *machine) { m.declare(service("ui", "ui", tcp(9000, 80))).HasProfiles.Value = true }, "9000 no_container"},
+		"an unused override": {func(m *machine) { m.write(overrideFile, service("web", "", tcp(9000, 80))) }, "9000 not_applied"},
+		"a deleted file":     {func(m *machine) { m.delete(shopFile) }, ""},
+		"removed":            {func(m *machine) { m.down("shop") }, "8080 removed"},
+		"removed and edited": {func(m *machine) { m.down("shop"); m.web().Ports.Value[0].Published = 8081 }, "8080 removed, 8081 removed"},
 		"only a container of compose run": {func(m *machine) {
 			m.down("shop")
 			m.run("shop", "db", "postgres:17", shopFile).Compose.OneOff = true
-		}, "8080 no_container", ""},
+		}, "8080 no_container"},
 		"one port of a range": {func(m *machine) {
 			m.web().Ports.Value[0].PublishedEnd = 8083
 			m.containers[0].Ports, m.containers[0].Bindings[0].HostEnd = []parse.Port{binding("", 8080, 80)}, 8083
-		}, "", ""},
-		"removed from the host's network": {func(m *machine) { m.containers[1].NetworkMode = "host"; m.down("shop") }, "8080 removed", RemovedUsesHost},
+		}, ""},
+		"a large range": {func(m *machine) {
+			leftovers(m)
+			for port := 49152; port <= 65535; port++ {
+				m.web().Ports.Value = append(m.web().Ports.Value, tcp(port, port))
+			}
+		}, "8080 removed, 49152-65535 removed"},
 	} {
 		m := newShop()
 		c.change(m)
-		if s := m.shop(); claimsOf(s) != c.claims || s.Doubt != c.doubt {
-			t.Errorf("%s: %q, %q", name, claimsOf(s), s.Doubt)
+		if got := claimsOf(m.shop()); got != c.claims {
+			t.Errorf("%s: %q", name, got)
 		}
 	}
 }

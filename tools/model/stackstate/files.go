@@ -33,6 +33,14 @@ func (f Facts) has(file string) bool {
 	return isFound
 }
 
+// found returns those of some files that the search has found.
+func (f Facts) found(paths []string) []stackfiles.File {
+	return show.Each(show.Only(paths, f.has), func(name string) stackfiles.File {
+		file, _ := f.Files.File(name)
+		return file
+	})
+}
+
 // firstIn returns the first of some files that a directory has, or nil.
 func (f Facts) firstIn(directory string, names []string) []string {
 	for _, name := range names {
@@ -93,6 +101,7 @@ func (f Facts) located(members []model.Container) []model.Container {
 		}
 		if root := f.portainerRoot(c.ConfigFiles, services); root != "" {
 			c.WorkingDir, c.ConfigFiles, c.HasManagerPaths = below(root)(c.WorkingDir), show.Each(c.ConfigFiles, below(root)), false
+			c.EnvFiles = show.Each(c.EnvFiles, below(root))
 		}
 		return c
 	})
@@ -100,9 +109,9 @@ func (f Facts) located(members []model.Container) []model.Container {
 
 var notInProjectName = regexp.MustCompile(`^[^a-z0-9]+|[^a-z0-9_-]`)
 
-// projectName is the name that Compose gives a project without -p, or "" if that is not known.
+// projectName is the name that Compose gives a project without -p, unless a variable or an unread file has another.
 func projectName(p stackfiles.Project, directory string) string {
-	if !p.Name.IsKnown || p.Name.Value != "" {
+	if p.Name.Value != "" {
 		return p.Name.Value
 	}
 	return notInProjectName.ReplaceAllString(strings.ToLower(path.Base(directory)), "")

@@ -56,8 +56,25 @@ func service(name, image string, ports ...stackfiles.Port) stackfiles.Service {
 func (m *machine) write(name string, services ...stackfiles.Service) *stackfiles.File {
 	m.delete(name)
 	project := stackfiles.Project{Name: stackfiles.Known(""), Services: stackfiles.Known(services)}
-	m.files.Files = append(m.files.Files, stackfiles.File{Path: name, ModifiedAt: written, IsCompose: stackfiles.Known(true), Project: project})
+	file := m.put(name)
+	file.IsCompose, file.HasServices, file.Project = stackfiles.Known(true), true, project
+	return file
+}
+
+// put adds a file that names nothing.
+func (m *machine) put(name string) *stackfiles.File {
+	file := stackfiles.File{Path: name, ModifiedAt: written, IsScanned: true, IsEnv: strings.Contains(name, "env")}
+	file.Ports.Coverage, file.Addresses.Coverage = stackfiles.Literal, stackfiles.Literal
+	m.files.Files = append(m.files.Files, file)
+	show.Sort(m.files.Files, func(a, b stackfiles.File) int { return strings.Compare(a.Path, b.Path) })
 	return m.file(name)
+}
+
+// refer makes the shop's file name another.
+func (m *machine) refer(kind stackfiles.ReferenceKind, path string) *stackfiles.Reference {
+	references := &m.file(shopFile).References
+	*references = append(*references, stackfiles.Reference{Kind: kind, Path: path})
+	return &(*references)[len(*references)-1]
 }
 
 func (m *machine) delete(name string) {
@@ -131,6 +148,6 @@ func (m *machine) shop() *Stack {
 
 func claimsOf(s *Stack) string {
 	return strings.Join(show.Each(s.Claims, func(c Claim) string {
-		return c.Port.OnHost() + show.If(c.IsDefault, "?") + " " + string(c.Reason)
+		return c.Port.OnHost() + " " + string(c.Reason)
 	}), ", ")
 }

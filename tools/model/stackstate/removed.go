@@ -1,7 +1,6 @@
 package stackstate
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"time"
@@ -21,6 +20,7 @@ func (f Facts) Removed() (stacks []Stack) {
 	if !f.IsWhole {
 		return nil
 	}
+	f.images = imagesIn(f.Files.Images.Value)
 	live, isTaken := map[string]bool{}, map[string]bool{}
 	for name, members := range model.Projects(slices.Concat(f.Containers, f.Others)) {
 		live[name] = true
@@ -46,34 +46,35 @@ func (f Facts) Removed() (stacks []Stack) {
 			stacks = append(stacks, f.removed(seen, files.Value, files.IsKnown))
 		}
 	}
-	for name := range show.Groups(f.Files.Volumes.Value, func(v stackfiles.Volume) string { return v.Project }) {
-		if name != "" && !live[name] && !isSettled[name] {
-			stacks = append(stacks, f.infer(name, func(file string) bool { return isFree(file) && !isOfSeen[file] })...)
+	for name, candidates := range f.filesOfVolumes() {
+		candidates = show.Only(candidates, func(files []string) bool { return isFree(files[0]) && !isOfSeen[files[0]] })
+		if !live[name] && !isSettled[name] {
+			stacks = append(stacks, f.infer(name, candidates)...)
 		}
 	}
 	sortByName(stacks)
 	return stacks
 }
 
-// Unreadable names the stacks that no call has seen, if a volume has their name, and so has the directory of a
-// Compose file that could not be read. That is too little for a row, but enough for a doubt.
-func (f Facts) Unreadable() (names []string) {
-	if !f.IsWhole {
-		return nil
+// filesOfVolumes maps each stack that has a volume to the lists of files that would give a project its name. Where a
+// file does not show its name, that of its directory counts.
+func (f Facts) filesOfVolumes() map[string][][]string {
+	hasVolume, candidates := map[string]bool{}, map[string][][]string{}
+	for _, v := range f.Files.Volumes.Value {
+		hasVolume[v.Project] = v.Project != ""
 	}
-	live := model.Projects(slices.Concat(f.Containers, f.Others))
 	for _, file := range f.Files.Files {
 		directory := path.Dir(file.Path)
-		if file.IsCompose.IsKnown || !slices.Equal(f.firstIn(directory, defaultNames), []string{file.Path}) {
+		main := f.firstIn(directory, defaultNames)
+		if file.IsCompose == stackfiles.Known(false) || !slices.Contains(main, file.Path) && (file.Name.Value == "" || main != nil) {
 			continue
 		}
-		name := projectName(stackfiles.Project{Name: stackfiles.Known("")}, directory)
-		hasVolume := slices.ContainsFunc(f.Files.Volumes.Value, func(v stackfiles.Volume) bool { return v.Project == name })
-		if name != "" && hasVolume && live[name] == nil && !slices.ContainsFunc(f.Seen, func(s Seen) bool { return s.Name == name }) {
-			names = show.AppendOnce(names, name)
+		files := f.withOverride([]string{file.Path})
+		if name := projectName(f.Files.Project(files...), directory); hasVolume[name] {
+			candidates[name] = append(candidates[name], files)
 		}
 	}
-	return names
+	return candidates
 }
 
 // Checked returns the stacks that were seen, with what the search has shown of their files.
@@ -96,6 +97,7 @@ func (f Facts) find(seen Seen) (Seen, stackfiles.Fact[[]string]) {
 			return seen, stackfiles.Fact[[]string]{}
 		}
 		seen.Directory, seen.Files, seen.HasManagerPaths = below(root)(seen.Directory), show.Each(seen.Files, below(root)), false
+		seen.EnvFiles = show.Each(seen.EnvFiles, below(root))
 	}
 	files, main := show.Only(seen.Files, f.has), path.Join(seen.Directory, defaultNames[0])
 	if len(seen.Files) > 0 {
@@ -115,20 +117,12 @@ func (f Facts) find(seen Seen) (Seen, stackfiles.Fact[[]string]) {
 	return seen, stackfiles.Known(files)
 }
 
-// infer returns a stack that no call has seen, if a volume has its name and the images of its file are present.
-func (f Facts) infer(name string, isFree func(file string) bool) []Stack {
-	var candidates [][]string
-	for _, file := range f.Files.Files {
-		directory := path.Dir(file.Path)
-		isMain := slices.Equal(f.firstIn(directory, defaultNames), []string{file.Path})
-		if !file.IsCompose.Value || !isFree(file.Path) || !isMain && (file.Name.Value == "" || f.firstIn(directory, defaultNames) != nil) {
-			continue
-		}
-		files := f.withOverride([]string{file.Path})
-		if p := f.Files.Project(files...); projectName(p, directory) == name && f.hasImagesOf(name, p) {
-			candidates = append(candidates, files)
-		}
-	}
+// infer returns a stack that no call has seen, from the files that have the name of a volume's stack. A file that
+// needs an image which the machine lacks counts only beside running stacks, since it may be an example.
+func (f Facts) infer(name string, candidates [][]string) []Stack {
+	candidates = show.Only(candidates, func(files []string) bool {
+		return f.isBesideStacks(files) || !f.lacksImageOf(name, f.Files.Project(files...))
+	})
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -142,8 +136,8 @@ func (f Facts) infer(name string, isFree func(file string) bool) []Stack {
 	for _, other := range stacks[1:] { // nothing tells the original from its copies
 		stack.Directory, stack.Removal.Directory, stack.Ports = "", "", []string{}
 		stack.Removal.Files = slices.Concat(stack.Removal.Files, other.Removal.Files)
-		stack.Addresses, stack.Doubt = slices.Concat(stack.Addresses, other.Addresses), cmp.Or(stack.Doubt, other.Doubt)
-		stack.MayHideAddress, stack.HidesAddress = stack.MayHideAddress || other.MayHideAddress, stack.HidesAddress || other.HidesAddress
+		stack.Addresses = slices.Concat(stack.Addresses, other.Addresses)
+		stack.Doubts, stack.inputs = stack.Doubts.with(other.Doubts), slices.Concat(stack.inputs, other.inputs)
 		stack.Claims = append(stack.Claims, show.Only(other.Claims, func(c Claim) bool { return !stack.claims(c.Port) })...)
 	}
 	return []Stack{stack}
@@ -156,31 +150,34 @@ func (f Facts) isBesideStacks(files []string) bool {
 	})
 }
 
-// hasImagesOf reports whether the machine has each image that a project is known to need, and at least one.
-func (f Facts) hasImagesOf(name string, p stackfiles.Project) (hasAny bool) {
-	for _, service := range p.Services.Value {
-		switch {
-		case !service.Image.IsKnown:
-		case service.Image.Value == "" && (f.hasImage(name+"-"+service.Name) || f.hasImage(name+"_"+service.Name)), f.hasImage(service.Image.Value):
-			hasAny = true
-		case service.HasProfiles.IsKnown && !service.HasProfiles.Value && !service.MayHaveNoContainer:
-			return false
+// lacksImageOf reports whether a project is known to need an image that the machine does not have.
+func (f Facts) lacksImageOf(name string, p stackfiles.Project) bool {
+	return slices.ContainsFunc(p.Services.Value, func(s stackfiles.Service) bool {
+		isNeeded := s.Image.IsKnown && s.HasProfiles == stackfiles.Known(false) && !s.MayHaveNoContainer
+		if s.Image.Value == "" {
+			return isNeeded && !f.hasImage(name+"-"+s.Name) && !f.hasImage(name+"_"+s.Name)
 		}
-	}
-	return hasAny
+		return isNeeded && !f.hasImage(s.Image.Value)
+	})
 }
 
 func (f Facts) hasImage(name string) bool {
 	wanted, isValid := imagetags.ParseReference(name)
-	if wanted.Digest != "" { // which Docker then goes by
-		wanted.Tag = ""
+	byTag, byDigest := wanted, wanted
+	byTag.Digest, byDigest.Tag = "", ""
+	return isValid && (wanted.Tag != "" && f.images[byTag] || wanted.Digest != "" && f.images[byDigest])
+}
+
+// imagesIn returns the tags and digests of some images.
+func imagesIn(images []stackfiles.Image) map[imagetags.Reference]bool {
+	present := map[imagetags.Reference]bool{}
+	for _, image := range images {
+		for _, name := range slices.Concat(image.Tags, image.Digests) {
+			reference, isValid := imagetags.ParseReference(name)
+			present[reference] = isValid
+		}
 	}
-	return isValid && slices.ContainsFunc(f.Files.Images.Value, func(image stackfiles.Image) bool {
-		return slices.ContainsFunc(slices.Concat(image.Tags, image.Digests), func(present string) bool {
-			reference, _ := imagetags.ParseReference(present) // an invalid one equals none
-			return reference == wanted
-		})
-	})
+	return present
 }
 
 // removed describes a stack from its past and its files. Its ports are those that it had, if it was seen.
@@ -193,39 +190,37 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	if !seen.LastSeen.IsZero() {
 		s.Removal.LastSeenAt = show.At(seen.LastSeen.Unix())
 	}
+	usesHost := false
 	for _, m := range seen.Members {
 		s.Images, s.Addresses = show.AppendOnce(s.Images, m.Image), append(s.Addresses, m.Addresses...)
 		for _, port := range m.Ports {
 			s.Ports, s.Claims = show.AppendOnce(s.Ports, port.OnHost()), append(s.Claims, Claim{Service: m.Service, Port: port, Reason: TakenDown})
 		}
-		if m.HostNetwork {
-			s.Doubt = RemovedUsesHost
-		}
+		usesHost = usesHost || m.HostNetwork
 	}
 	p := f.Files.Project(files...)
 	s.note(p.Services.Value)
-	isAsSeen := areFound && seen.Members != nil && !f.isEditedAfter(files, seen.LastSeen)
-	arePortsKnown := p.Services.IsKnown
 	for _, service := range p.Services.Value {
-		s.claim(service, TakenDown, func(model.ContainerPort) bool { return false })
-		if service.HasProfiles.Value {
-			continue
-		}
-		arePortsKnown = arePortsKnown && service.Ports.IsKnown && len(service.DefaultPorts) == 0
-		if service.UsesHostNetwork.Value {
-			s.Doubt = RemovedUsesHost
-		}
-		for _, port := range service.Ports.Value {
-			if seen.Members == nil && service.HasProfiles.IsKnown {
-				s.Ports = show.AppendOnce(s.Ports, portOf(port).OnHost())
+		s.claim(service, f.found(files), TakenDown, func(model.ContainerPort) bool { return false })
+		usesHost = usesHost || service.UsesHostNetwork.Value && !service.HasProfiles.Value
+		if seen.Members == nil && service.HasProfiles == stackfiles.Known(false) {
+			for _, port := range inRanges(show.Each(service.Ports.Value, portOf)) {
+				s.Ports = show.AppendOnce(s.Ports, port.OnHost())
 			}
 		}
 	}
-	if !arePortsKnown && !isAsSeen {
-		s.Doubt = RemovedNotRead
+	inputs := f.projectInputs(seen.Directory, files, seen.EnvFiles)
+	hasService := func(name string) bool {
+		return slices.ContainsFunc(seen.Members, func(m Member) bool { return m.Service == name })
 	}
-	if areFound && !isAsSeen {
-		s.doubtAddresses(p)
+	isPending := seen.Members == nil || lastEdit(inputs).After(seen.LastSeen) || hasIdleService(inputs, hasService)
+	s.inputs = inputs
+	s.Doubts = f.doubtsAbout(inputs, isPending, len(s.Addresses) > 0)
+	if s.AddressDoubt.Cause == ValueNotRead && s.AddressScope == DockerLANs { // its network may have gone with it
+		s.AddressScope = AnyNetwork
+	}
+	if usesHost {
+		s.PortDoubt = Doubt{Cause: UsesHostNetwork}
 	}
 	s.Removal.Images = s.Images
 	return s

@@ -77,19 +77,26 @@ func TestRemovedStacksAndTheirLookAlikes(t *testing.T) {
 		"no file":             {func(m *machine) { leftovers(m); m.delete(shopFile) }, absent},
 		"a profile's image":   {func(m *machine) { leftovers(m); m.declare(service("ui", "ui")).HasProfiles.Value = true }, inferred},
 		"a variable":          {func(m *machine) { leftovers(m); m.web().Image = stackfiles.Fact[string]{} }, inferred},
-		"only variables":      {func(m *machine) { leftovers(m); m.write(shopFile, stackfiles.Service{Name: "web"}) }, absent},
+		"only variables":      {func(m *machine) { leftovers(m); m.write(shopFile, stackfiles.Service{Name: "web"}) }, inferred},
 		"a built image":       {func(m *machine) { leftovers(m); m.write(shopFile, service("web", "")); m.pull("shop-web:latest") }, inferred},
 		"one never built":     {func(m *machine) { leftovers(m); m.web().Image.Value = "" }, absent},
 		"a pinned image": {func(m *machine) {
 			leftovers(m)
 			m.web().Image.Value, m.files.Images.Value[0].Digests = "nginx:1.28"+digest, []string{"nginx" + digest}
 		}, inferred},
-		"another name in it":   {func(m *machine) { leftovers(m); m.file(shopFile).Name.Value = "store" }, absent},
-		"its name in it":       {func(m *machine) { leftovers(m); copyTo(m, "/srv/a/b.yml").Name.Value = "shop"; m.delete(shopFile) }, "removed /srv/a"},
-		"a capital directory":  {func(m *machine) { leftovers(m); copyTo(m, "/srv/_Sh op/compose.yml"); m.delete(shopFile) }, "removed /srv/_Sh op"},
-		"only a sample":        {func(m *machine) { leftovers(m); copyTo(m, "/opt/stacks/shop/compose.example.yml"); m.delete(shopFile) }, absent},
-		"another stack's file": {func(m *machine) { leftovers(m); m.run("store", "db", "postgres:17", shopFile) }, absent},
-		"a copy":               {func(m *machine) { leftovers(m); copyTo(m, exampleFile) }, "removed"},
+		"a digest that Docker does not list": {func(m *machine) { leftovers(m); m.web().Image.Value += digest }, inferred},
+		"pruned images beside running stacks": {func(m *machine) {
+			leftovers(m)
+			m.files.Images.Value = nil
+			m.run("wiki", "wiki", "wiki", "/opt/stacks/wiki/compose.yaml")
+		}, inferred},
+		"a file that is not understood": {func(m *machine) { leftovers(m); m.delete(shopFile); m.put(shopFile) }, inferred},
+		"another name in it":            {func(m *machine) { leftovers(m); m.file(shopFile).Name.Value = "store" }, absent},
+		"its name in it":                {func(m *machine) { leftovers(m); copyTo(m, "/srv/a/b.yml").Name.Value = "shop"; m.delete(shopFile) }, "removed /srv/a"},
+		"a capital directory":           {func(m *machine) { leftovers(m); copyTo(m, "/srv/_Sh op/compose.yml"); m.delete(shopFile) }, "removed /srv/_Sh op"},
+		"only a sample":                 {func(m *machine) { leftovers(m); copyTo(m, "/opt/stacks/shop/compose.example.yml"); m.delete(shopFile) }, absent},
+		"another stack's file":          {func(m *machine) { leftovers(m); m.run("store", "db", "postgres:17", shopFile) }, absent},
+		"a copy":                        {func(m *machine) { leftovers(m); copyTo(m, exampleFile) }, "removed"},
 		"a copy far from others": {func(m *machine) {
 			leftovers(m)
 			copyTo(m, exampleFile)

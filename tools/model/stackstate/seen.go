@@ -19,6 +19,7 @@ type Seen struct {
 	// Directory and Files are paths on the machine, unless HasManagerPaths is set.
 	Directory       string   `json:"directory"`
 	Files           []string `json:"files,omitempty"`
+	EnvFiles        []string `json:"env_files,omitempty"`
 	HasManagerPaths bool     `json:"manager_paths,omitempty"`
 	Members         []Member `json:"members"`
 	// FilesGone is set if the last search that could tell did not find its files.
@@ -70,7 +71,7 @@ func seenOf(name string, members []model.Container, now time.Time) Seen {
 	beside := show.Only(members, func(c model.Container) bool { return c.WorkingDir == newest.WorkingDir })
 	return Seen{
 		Name: name, LastSeen: now, Directory: model.CleanPath(newest.WorkingDir), Files: filesOf(beside),
-		HasManagerPaths: newest.HasManagerPaths, Members: show.Each(members, memberOf),
+		EnvFiles: envFilesOf(beside), HasManagerPaths: newest.HasManagerPaths, Members: show.Each(members, memberOf),
 	}
 }
 

@@ -2,10 +2,12 @@
 // which stacks were taken down, and where the others differ from their files.
 //
 // A file is not a stack: most files on a machine are examples, copies and templates. One counts only if the labels
-// of a container have named it, or if a leftover volume and the images both show that it has run there.
+// of a container have named it, or if a leftover volume shows that it has run there. The ports and addresses in the
+// others are avoided all the same.
 package stackstate
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
+	"pvelens/tools/model/imagetags"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
@@ -26,6 +29,8 @@ type Facts struct {
 	Files   stackfiles.Machine
 	Seen    []Seen
 	Now     time.Time
+
+	images map[imagetags.Reference]bool // an index of those in Files, for [Facts.Removed]
 }
 
 // A Stack is one that has containers, or one that was taken down.
@@ -35,25 +40,23 @@ type Stack struct {
 	Members []model.Container
 	// Removal is nil unless it was taken down.
 	Removal *model.StackRemoval
-	// Differences are certain. IsCompared is false if it may have others that its files would show.
+	// Differences are certain. Without any, Unknown is nil only if the stack agrees with its files.
 	Differences []model.StackDifference
-	IsCompared  bool
-	// MissingFiles are those in its containers' labels that are certainly gone.
-	MissingFiles []string
+	model.FileVerdict
+	// IsCompared is false if it may have other kinds of difference than those that were found.
+	IsCompared bool
 	// Images are those that its files name, or that it ran before it was taken down.
 	Images []string
 	// Claims are the ports that it has not published now, but will if it is brought up.
 	Claims []Claim
-	// Doubt says why it may claim further ports, or is "".
-	Doubt Doubt
+	Doubts
 	// Addresses are the fixed ones in its files, and those that it had before it was taken down.
 	Addresses []netip.Addr
-	// MayHideAddress is set if files that were not applied may have further ones. HidesAddress is set if they do.
-	MayHideAddress, HidesAddress bool
 	// Former are the containers that it had before it was taken down.
 	Former []Member
 
 	services []string // of its files
+	inputs   []input
 }
 
 // A Claim is a port of the machine that a stack publishes when it is next brought up.
@@ -61,8 +64,8 @@ type Claim struct {
 	Service string
 	Port    model.ContainerPort
 	Reason  Reason
-	// IsDefault is set if a variable may put another port in its place.
-	IsDefault bool
+	// File names the port. It is "" if only a former container had it.
+	File string
 }
 
 // A Reason says why a claimed port is not published now.
@@ -73,17 +76,6 @@ const (
 	TakenDown   Reason = "removed"
 	NotApplied  Reason = "not_applied"
 	NoContainer Reason = "no_container" // as with a profile that is off
-)
-
-// A Doubt says why a stack may claim unknown ports. It continues a sentence that begins with the stack.
-type Doubt string
-
-// The doubts.
-const (
-	FileNotRead     Doubt = "has a Compose file that was not read"
-	EditNotRead     Doubt = "has ports in its file that could not be read, and that may not have been applied"
-	RemovedNotRead  Doubt = "was taken down, and its ports could not be read"
-	RemovedUsesHost Doubt = "was taken down, and uses the host's network"
 )
 
 // Stacks returns the stacks that have containers, followed by the removed ones, each sorted by name.
@@ -102,13 +94,39 @@ func sortByName(stacks []Stack) {
 	show.Sort(stacks, func(a, b Stack) int { return strings.Compare(a.Name, b.Name) })
 }
 
-// claim adds the ports of a service in a file, except those for which isTaken holds.
-func (s *Stack) claim(service stackfiles.Service, reason Reason, isTaken func(model.ContainerPort) bool) {
-	for i, declared := range slices.Concat(service.Ports.Value, service.DefaultPorts) {
-		if port := portOf(declared); !isTaken(port) && !s.claims(port) {
-			s.Claims = append(s.Claims, Claim{service.Name, port, reason, i >= len(service.Ports.Value)})
+// claim adds the ports of a service in some files, except those for which isTaken holds.
+func (s *Stack) claim(service stackfiles.Service, files []stackfiles.File, reason Reason, isTaken func(model.ContainerPort) bool) {
+	open := show.Only(show.Each(service.Ports.Value, portOf), func(port model.ContainerPort) bool { return !isTaken(port) })
+	for _, port := range inRanges(open) {
+		claim := Claim{Service: service.Name, Port: port, Reason: reason}
+		namesIt := func(file stackfiles.File) bool {
+			return slices.ContainsFunc(file.Ports.Values, func(r stackfiles.PortRange) bool { return r.First <= port.HostPort && port.HostPort <= r.Last })
+		}
+		if file := model.Find(files, namesIt); file != nil {
+			claim.File = file.Path
+		}
+		if earlier := slices.IndexFunc(s.Claims, func(c Claim) bool { return covers(c.Port, port) }); earlier >= 0 {
+			s.Claims[earlier].File = cmp.Or(s.Claims[earlier].File, claim.File)
+		} else {
+			s.Claims = append(s.Claims, claim)
 		}
 	}
+}
+
+// inRanges joins the ports that follow each other both on the machine and in the container.
+func inRanges(ports []model.ContainerPort) (ranges []model.ContainerPort) {
+	for _, port := range ports {
+		if len(ranges) > 0 {
+			last := &ranges[len(ranges)-1]
+			isNext := port.HostPort == max(last.HostPort, last.HostPortEnd)+1 && port.ContainerPort == max(last.ContainerPort, last.ContainerPortEnd)+1
+			if isNext && !port.Ephemeral && !last.Ephemeral && port.Protocol == last.Protocol && slices.Equal(port.Addresses, last.Addresses) {
+				last.HostPortEnd, last.ContainerPortEnd = port.HostPort, port.ContainerPort
+				continue
+			}
+		}
+		ranges = append(ranges, port)
+	}
+	return ranges
 }
 
 func (s *Stack) claims(port model.ContainerPort) bool {
@@ -120,6 +138,11 @@ func covers(a, b model.ContainerPort) bool {
 	return a.Has(b.HostPort, b.Protocol) && a.Has(max(b.HostPort, b.HostPortEnd), b.Protocol)
 }
 
+// FileWith returns the first of its inputs that names an address, or "".
+func (s Stack) FileWith(address netip.Addr) string {
+	return model.ValueOr(model.Find(s.inputs, func(in input) bool { return slices.Contains(in.Addresses.Values, address) }), input{}).Path
+}
+
 // note adds what the services of a file say of images and addresses.
 func (s *Stack) note(services []stackfiles.Service) {
 	for _, service := range services {
@@ -128,15 +151,6 @@ func (s *Stack) note(services []stackfiles.Service) {
 		if service.Image.Value != "" {
 			s.Images = show.AppendOnce(s.Images, service.Image.Value)
 		}
-	}
-}
-
-// doubtAddresses takes files that say more than any container has shown.
-func (s *Stack) doubtAddresses(p stackfiles.Project) {
-	s.MayHideAddress = s.MayHideAddress || !p.Services.IsKnown
-	for _, service := range p.Services.Value {
-		s.MayHideAddress = s.MayHideAddress || !service.Addresses.IsKnown
-		s.HidesAddress = s.HidesAddress || service.HasUnreadAddress
 	}
 }
 

@@ -73,9 +73,9 @@ func TestAwkwardFilesAgreeWithCompose(t *testing.T) {
 				paths = append(paths, filepath.Join(writeFiles(t, map[string]string{"a.yaml": text}), "a.yaml"))
 			}
 			search, printed := filter(t, paths...)
-			for record := range strings.SplitSeq(printed, "\x00") {
-				if _, token, _ := strings.Cut(record, ":"); strings.Contains(token, "hush") || strings.Contains(token, "4242") {
-					t.Errorf("printed %q", token)
+			for _, matches := range matchesIn(printed) {
+				if text := strings.Join(matches, " "); strings.Contains(text, "hush") || strings.Contains(text, "4242") {
+					t.Errorf("printed %q", matches)
 				}
 			}
 			want, err := composeConfig(t, nil, paths...)
@@ -84,6 +84,7 @@ func TestAwkwardFilesAgreeWithCompose(t *testing.T) {
 			}
 			verdicts := newTally()
 			verdicts.compare(fmt.Sprint(len(files), " files"), search.Project(paths...), want)
+			verdicts.compareMentions(name, search, paths, want, false)
 			t.Logf("right: %v; unknown: %v", verdicts.right, verdicts.unknown)
 			for _, wrong := range verdicts.wrong {
 				t.Error(wrong)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,9 +33,9 @@ func generateFiles(t *testing.T, count int) (paths []string, texts map[string]st
 func TestNoPlantedSecretLeaves(t *testing.T) {
 	paths, texts := generateFiles(t, 1000)
 	search, printed := filter(t, paths...)
-	for record := range strings.SplitSeq(printed, "\x00") {
-		if path, token, _ := strings.Cut(record, ":"); plantedSecret.MatchString(token) {
-			t.Fatalf("printed %q of:\n%s", token, texts[filepath.Base(path)])
+	for path, matches := range matchesIn(printed) {
+		if i := slices.IndexFunc(matches, plantedSecret.MatchString); i >= 0 {
+			t.Fatalf("printed %q of:\n%s", matches[i], texts[filepath.Base(path)])
 		}
 	}
 	understood, planted := 0, 0
@@ -54,6 +55,7 @@ func TestNoPlantedSecretLeaves(t *testing.T) {
 func TestFilterAgreesWithCompose(t *testing.T) {
 	testbed.Needs(t, testbed.Programs(realCompose))
 	paths, texts := generateFiles(t, 2**projects)
+	paths = append(paths, filepath.Join(filepath.Dir(paths[0]), "base.yaml"))
 	search, _ := filter(t, paths...)
 	variables := [][]string{{"IMAGE=a"}, {"IMAGE=b", "TAG=2", "PORT=99", "IP=10.9.9.9", "MODE=host", "COUNT=0", "NAME=other"}}
 	verdicts, valid := newTally(), 0
@@ -66,6 +68,9 @@ func TestFilterAgreesWithCompose(t *testing.T) {
 		}
 		valid++
 		verdicts.compare(fmt.Sprint("project ", i), search.Project(files...), want)
+		if !strings.Contains(texts[filepath.Base(files[0])]+texts[filepath.Base(files[len(files)-1])], `po\x72ts`) { // which only a parser could read
+			verdicts.compareMentions(fmt.Sprint("project ", i), search, append(slices.Clone(files), paths[len(paths)-1]), want, i/2%2 == 1)
+		}
 		if verdicts.wrong != nil {
 			t.Fatalf("%s\n%s\n%s", strings.Join(verdicts.wrong, "\n"), texts[filepath.Base(files[0])], onlyIf(len(files) > 1, texts[filepath.Base(paths[2*i+1])]))
 		}

@@ -38,15 +38,16 @@ var (
 			"ports:\n\t- ${PORT:-№}:80\n\t- №:81", "ports:\n\t- \"${IP:-127.0.0.1}:№:80\"", "ports:\n\t- ${PLANTED_PORT:-54321}\n\t- №:81",
 			"ports:\n\t- target: 80\n\t  published: \"№\"\n\t  protocol: udp\n\t  host_ip: 127.0.0.1\n\t- №:81",
 			"ports:\n\t- name: planted\n\t  published: №\n\t  target: 80\n\t  app_protocol: planted\n\t- mode: host\n\t  target: 81",
-			"ports:\n\t- target: 80\n\t  published: ${PORT:-54321}", "ports:\n\t- {target: 80, published: №, name: planted}",
+			"ports:\n\t- target: 80\n\t  published: ${PORT:-№}", "ports:\n\t- {target: 80, published: №, name: planted}",
 			"ports:\n\t-   target: 80\n\t    published: №", "ports:\n\t-\n\t\ttarget: 80\n\t\tpublished: №",
 			"ports:\n\t- target: 80\n\t  name: a\n\t    - 54321:54322", "ports:\n\t- target: 80\n\t  name: |\n\t    published: 54321",
+			"ports:\n\t- ${IP:-0.0.0.0}:${APP_PORT:-№}:80\n\t- \"${PLANTED:-№}:81\"", "ports:\n\t- ${PLANTED:-№:80}",
 			"ports: &p№\n\t- №:80", "ports: *ports", "ports: !override\n\t- №:80", "ports: !reset []", "ports:\n\t- 0:80", "ports:\n\t- №:80/UDP",
 		},
 		{
 			"networks: [lan]", "networks:\n\t- lan", "networks:\n\tlan:\n\t\tipv4_address: 10.0.0.~ # §\n\tdefault: {}",
 			"networks:\n\tlan:\n\t\taliases:\n\t\t\t- planted\n\t\tipv4_address: '10.0.0.~'\n\twan:\n\t\tipv4_address: 10.1.0.~",
-			"networks:\n\tlan:\n\t\taliases:\n\t\t\t- '§'", "networks:\n\tlan:\n\t\tipv4_address: ${IP:-203.0.113.7}",
+			"networks:\n\tlan:\n\t\taliases:\n\t\t\t- '§'", "networks:\n\tlan:\n\t\tipv4_address: ${IP:-10.0.0.~}",
 			"networks:\n\tlan: {ipv4_address: 10.0.0.~}", "networks:\n\tlan:\n\t\tdriver_opts:\n\t\t\tipv4_address: 203.0.113.7",
 			"networks:\n\tlan: *lan", "networks:\n\tlan:\n\t\t<<: *lan", "networks:\n\tlan:\n\t\t\"ipv4_address\": 10.0.0.~", "networks: !reset []",
 			"network_mode: host", `network_mode: "host" # §`, "network_mode: bridge", "network_mode: container:planted",
@@ -58,7 +59,7 @@ var (
 			"deploy:\n\t'replicas': 0", "deploy:\n\tlabels:\n\t\timage: '§'", "provider:\n\ttype: planted",
 		},
 		{
-			"<<: *plain", "<<: [*plain]", "<<: *rich", "<<: [*plain, *rich]", "<<: {image: planted, ports: ['54321:80']}", "<<:\n\tnetwork_mode: host",
+			"<<: *plain", "<<: [*plain]", "<<: *rich", "<<: [*plain, *rich]", "<<: {image: planted, ports: ['6543:80']}", "<<:\n\tnetwork_mode: host",
 			"extends:\n\tfile: base.yaml\n\tservice: planted",
 		},
 		{
@@ -73,18 +74,18 @@ var (
 		},
 		{
 			"healthcheck:\n\ttest:\n\t\t[\n\t\t\t\"CMD\",\n\t\t\t\"§\",\n\t\t]", "x-note:\n\t- a: |\n\t  b: \"\n¤\n\t  \"", "x-note:\n\t- - a\n\t  - \"\n¤\n\t  \"",
-			"x-text:\n\t- ¶", "labels:\n\t- \"a=§\"", "container_name: planted", "expose:\n\t- 54321", "x-a: \"\u2028\" # \u2028", "x-a: a # é →",
+			"x-text:\n\t- ¶", "labels:\n\t- \"a=§\"", "labels: {ipv4_address: 203.0.113.7, published: '54321'}", "user: 54321:54322", "container_name: planted", "expose:\n\t- 54321", "x-a: \"\u2028\" # \u2028", "x-a: a # é →",
 		},
 	}
 
 	// preamble defines the anchors. Only "rich" has keys that matter in a merge.
 	plainPreamble = "x-plain: &plain\n\trestart: always\n\thostname: planted"
-	richPreamble  = plainPreamble + "\nx-rich: &rich\n\timage: planted\n\tports: &ports ['54321:80']\n\tprofiles: &list [planted]\n" +
-		"\tdeploy: &none\n\t\treplicas: 0\nx-lan: &lan\n\tipv4_address: 203.0.113.7\nx-mode: &mode host"
+	richPreamble  = plainPreamble + "\nx-rich: &rich\n\timage: planted\n\tports: &ports ['6543:80']\n\tprofiles: &list [planted]\n" +
+		"\tdeploy: &none\n\t\treplicas: 0\nx-lan: &lan\n\tipv4_address: 10.2.0.7\nx-mode: &mode host"
 	richAlias = regexp.MustCompile(`\*(rich|ports|list|none|lan|mode)`)
 
 	sections = []string{
-		"name: shop", "name: 'my-shop' # §", "name: ${NAME:-planted}", "name: Shop", "version: '3.8'", "include:\n\t- base.yaml",
+		"name: shop", "name: 3dprint", "name: 'my-shop' # §", "name: ${NAME:-planted}", "name: Shop", "version: '3.8'", "include:\n\t- base.yaml",
 		"x-a:\n\tplanted:\n\t\timage: planted", "x-b: \"\n¤\n¤\n\t\"", "x-c:\n- 54321:54322", "# ¶",
 		"configs:\n\tplanted:\n\t\tcontent: |\n\t\t\tservices:\n\t\t\t\tplanted:\n\t\t\t\t\timage: planted",
 	}
@@ -96,13 +97,13 @@ var (
 		{"\nservices:", "\nservices:\n\t<<: {planted: {image: planted}}"}, {"\nservices:", "\nservices:\n\tplanted: {image: planted}"},
 		{"\nnetworks:", "\n---\nservices:\n\tplanted:\n\t\timage: planted\nnetworks:"},
 		{"\nservices:", "\nservices:\n\tfirst: &plain\n\t\tnetwork_mode: host\n\t\timage: a"},
-		{"\nservices:", "\nservices:\n\tfirst:\n\t\timage: a\n\t\tx-a: &plain\n\t\t\tports: ['54321:80']"},
-		{"\thostname: planted", "\t\"po\\x72ts\": ['54321:80']"}, {"\thostname: planted", "\textends: {file: base.yaml, service: planted}"},
+		{"\nservices:", "\nservices:\n\tfirst:\n\t\timage: a\n\t\tx-a: &plain\n\t\t\tports: ['6543:80']"},
+		{"\thostname: planted", "\t\"po\\x72ts\": ['6543:80']"}, {"\thostname: planted", "\textends: {file: base.yaml, service: planted}"},
 		{"\nservices:", "\nservices: # \r\tplanted: {image: planted}"},
 	}
 )
 
-const baseFile = "services:\n  planted:\n    image: planted\n    profiles: [planted]\n    ports: ['54321:80']\n    scale: 0\n"
+const baseFile = "services:\n  planted:\n    image: planted\n    profiles: [planted]\n    ports: ['6543:80']\n    scale: 0\n"
 
 type generator struct{ *rand.Rand }
 
@@ -154,6 +155,7 @@ func (g generator) file() string {
 		unit = "   "
 	}
 	text = margin.ReplaceAllStringFunc(text, func(tabs string) string { return strings.ReplaceAll(tabs, "\t", unit) })
+	text += g.pick([]string{"", "", "", "...\n"})
 	if g.IntN(5) == 0 {
 		text = strings.TrimSuffix(text, "\n")
 	}

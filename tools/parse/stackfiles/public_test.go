@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +18,7 @@ var collection = flag.String("collection", "", "the absolute path of a directory
 var (
 	composeSection = regexp.MustCompile(`(?m)^\W*(services|include)["']?\s*:`)
 	bareVariable   = regexp.MustCompile(`\$\{?(\w+)(?::?\?|[^\w:+-]|:[^+-])`)
+	usesOtherFiles = regexp.MustCompile(`\b(include|extends):`)
 	overrideSuffix = regexp.MustCompile(`\.(override|dev|prod)(\.ya?ml)$`)
 )
 
@@ -76,6 +78,9 @@ func TestCollectionAgreesWithCompose(t *testing.T) {
 			t.Logf("not understood: %s", path)
 		}
 		verdicts.compare(path, got, want)
+		if !slices.ContainsFunc(files, func(name string) bool { return usesOtherFiles.MatchString(contents[name]) }) {
+			verdicts.compareMentions(path, search, files, want, true)
+		}
 	}
 	t.Logf("%d files, %d valid; right: %v; unknown: %v", len(paths), valid, verdicts.right, verdicts.unknown)
 	if verdicts.wrong != nil {

@@ -34,9 +34,14 @@ func filter(t *testing.T, paths ...string) (Search, string) {
 	testbed.Needs(t, testbed.GNU)
 	var printed, stderr bytes.Buffer
 	argv := allowlist.ByID("lxc-compose-files").Argv
+	envGrep := slices.Index(argv, "--null") - 2
 	for i, word := range argv {
-		if word == "-m1" {
-			grep := exec.CommandContext(t.Context(), argv[i-2], slices.Concat(argv[i-1:i+2], paths)...)
+		own := slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
+			info, err := os.Stat(path)
+			return err != nil || yamlFiles().MatchString(path) == (i == envGrep) || i > slices.Index(argv, "+256k") && info.Size() > 256<<10
+		})
+		if word == "grep" && strings.HasPrefix(argv[i+1], "-H") && len(own) > 0 {
+			grep := exec.CommandContext(t.Context(), word, slices.Concat(argv[i+1:i+slices.Index(argv[i:], "{}")], own)...)
 			grep.Env, grep.Stdout, grep.Stderr = []string{}, &printed, &stderr
 			_ = grep.Run() // it fails if nothing matches
 		}
@@ -45,10 +50,21 @@ func filter(t *testing.T, paths ...string) (Search, string) {
 		t.Fatal(&stderr)
 	}
 	out := " / ext4 \n"
-	for _, path := range paths {
-		out += "file 1790000000 " + path + "\n"
+	for i, path := range paths {
+		out += fmt.Sprintf("file 1790000000 1 %d %s\n", i, path)
 	}
 	return ParseSearch(0, []byte(out+printed.String()), nil), printed.String()
+}
+
+// matchesIn returns what all patterns have printed, by path.
+func matchesIn(printed string) map[string][]string {
+	out, all := splitOutput(printed), map[string][]string{}
+	for _, matches := range []map[string][]string{out.tokens, out.words, out.keywords, out.claims, out.references} {
+		for path, own := range matches {
+			all[path] = append(all[path], own...)
+		}
+	}
+	return all
 }
 
 const realCompose = "docker-compose-2"
@@ -177,6 +193,40 @@ func (c *tally) compare(subject string, got Project, want config) {
 		c.judge("addresses", subject, s.Addresses.IsKnown, texts(s.Addresses.Value), addresses)
 	}
 	c.judge("services", subject, got.Services.IsKnown, gotNames, wantNames)
+}
+
+// compareMentions requires that some files name each port and address of Compose, unless they say that they may not.
+func (c *tally) compareMentions(subject string, s Search, paths []string, want config, areVariablesSet bool) {
+	ports, addresses := Mentions[PortRange]{Coverage: Literal}, Mentions[netip.Addr]{Coverage: Literal}
+	for _, path := range paths {
+		file, _ := s.File(path)
+		ports.Values, addresses.Values = append(ports.Values, file.Ports.Values...), append(addresses.Values, file.Addresses.Values...)
+		ports.limit(file.Ports.Coverage)
+		addresses.limit(file.Addresses.Coverage)
+	}
+	judge := func(fact, value string, isNamed bool, coverage Coverage) {
+		switch {
+		case isNamed:
+			c.right[fact]++
+		case coverage == Literal, coverage == HasDefaults && !areVariablesSet:
+			c.wrong = append(c.wrong, fmt.Sprintf("%s of %s: %s is missing", fact, subject, value))
+		default:
+			c.unknown[fact]++
+		}
+	}
+	for _, service := range want.Services {
+		for _, p := range service.Ports {
+			if own, isFixed := parsePorts(p.Published); isFixed {
+				covers := func(r PortRange) bool { return r.First <= own.First && own.Last <= r.Last }
+				judge("named ports", p.Published, slices.ContainsFunc(ports.Values, covers), ports.Coverage)
+			}
+		}
+		for _, network := range service.Networks {
+			if address, isFixed := parseAddress(network.Address); isFixed {
+				judge("named addresses", network.Address, slices.Contains(addresses.Values, address), addresses.Coverage)
+			}
+		}
+	}
 }
 
 func onlyIf(condition bool, text string) string {

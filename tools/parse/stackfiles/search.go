@@ -5,10 +5,8 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
 	"unicode"
 
 	"pvelens/allowlist"
@@ -22,7 +20,9 @@ type Search struct {
 	IsComplete bool
 	// IsCut is set if the search, or that of a mount, was ended early, as by its time limit.
 	IsCut bool
-	// Unsearched are the symlinks, subvolumes and mount points at which it stopped.
+	// LacksFilter is set if the machine's grep has found keywords, but could not run the filters, like that of BusyBox.
+	LacksFilter bool
+	// Unsearched are the symlinks, subvolumes and mount points at which it stopped, sorted.
 	Unsearched []string
 	// LocalMounts are those of them that hold a filesystem for disks, unlike a share or an automount.
 	LocalMounts []string
@@ -30,8 +30,8 @@ type Search struct {
 
 // File returns the file at a path on the machine.
 func (s Search) File(path string) (File, bool) {
-	i := slices.IndexFunc(s.Files, func(f File) bool { return f.Path == path })
-	if i < 0 {
+	i, isFound := slices.BinarySearchFunc(s.Files, path, func(f File, path string) int { return strings.Compare(f.Path, path) })
+	if !isFound {
 		return File{}, false
 	}
 	return s.Files[i], true
@@ -40,11 +40,17 @@ func (s Search) File(path string) (File, bool) {
 // Lacks reports whether a file is certainly gone: a complete search would have found it.
 func (s Search) Lacks(file string) bool {
 	_, isFound := s.File(file)
-	if isFound || !s.IsComplete || !IsSearched(file) {
-		return false
+	return !isFound && s.IsComplete && IsSearched(file) && s.StopBefore(file) == ""
+}
+
+// StopBefore returns the one of Unsearched that is on the way to a file, or "".
+func (s Search) StopBefore(file string) string {
+	for start := startOf(file); path.IsAbs(file) && file != start && file != "/"; file = path.Dir(file) {
+		if _, isStop := slices.BinarySearch(s.Unsearched, file); isStop {
+			return file
+		}
 	}
-	start := startOf(file)
-	return !slices.ContainsFunc(s.Unsearched, func(stop string) bool { return isWithin(file, stop) && isWithin(stop, start) })
+	return ""
 }
 
 // With adds the result of searching one of LocalMounts.
@@ -56,6 +62,7 @@ func (s Search) With(mount string, below Search) Search {
 	if below.IsComplete {
 		further := slices.DeleteFunc(slices.Clone(below.Unsearched), func(stop string) bool { return !isWithin(stop, mount) })
 		s.Unsearched = slices.DeleteFunc(slices.Concat(s.Unsearched, further), func(stop string) bool { return stop == mount })
+		slices.Sort(s.Unsearched)
 	}
 	return s
 }
@@ -80,6 +87,7 @@ var (
 	skipped    = pathPattern(allowlist.ComposeSkipped)
 	deepPlaces = pathPattern(allowlist.ComposeDeepPlaces)
 	yamlFiles  = pathPattern(allowlist.YAMLFiles)
+	inputFiles = pathPattern(allowlist.ComposeInputs)
 )
 
 func pathPattern(basic string) func() *regexp.Regexp {
@@ -92,7 +100,7 @@ func pathPattern(basic string) func() *regexp.Regexp {
 func IsSearched(file string) bool {
 	const usualDepth, mostDepth = 6, 9
 	isPlain := path.Clean(file) == file && !strings.ContainsFunc(file, unicode.IsControl)
-	if !isPlain || !yamlFiles().MatchString(file) || !places().MatchString(file) {
+	if !isPlain || !inputFiles().MatchString(file) || !places().MatchString(file) {
 		return false
 	}
 	start, depth := startOf(file), 1
@@ -105,80 +113,16 @@ func IsSearched(file string) bool {
 	return depth <= mostDepth
 }
 
-// printed is the output of the search, by kind.
-type printed struct {
-	modified      map[string]time.Time
-	tokens, words map[string][]string
-	stops         []string
-	// mounts maps each path to the type of the last mount on it.
-	mounts map[string]string
-}
-
-// splitOutput separates the lines of stat and of the mount table from grep's tokens, which begin with
-// a path and end with NUL.
-func splitOutput(out string) printed {
-	p := printed{modified: map[string]time.Time{}, tokens: map[string][]string{}, words: map[string][]string{}, mounts: map[string]string{}}
-	for out != "" {
-		var record string
-		if out[0] == '/' {
-			record, out, _ = strings.Cut(out, "\x00")
-			file, token, _ := strings.Cut(record, ":")
-			if word, isWord := strings.CutPrefix(token, "1:"); isWord {
-				p.words[file] = append(p.words[file], word)
-			} else {
-				p.tokens[file] = append(p.tokens[file], token)
-			}
-			continue
-		}
-		record, out, _ = strings.Cut(out, "\n")
-		kind, rest, _ := strings.Cut(record, " ")
-		first, second, _ := strings.Cut(rest, " ")
-		switch seconds, err := strconv.ParseInt(first, 10, 36); {
-		case kind == "file" && err == nil:
-			p.modified[second] = time.Unix(seconds, 0).UTC()
-		case kind == "unsearched":
-			p.stops = append(p.stops, rest)
-		case kind == "" && strings.HasPrefix(first, "/"):
-			// What an automount has mounted may be gone at any time.
-			if mount := mountEscapes.Replace(first); p.mounts[mount] != "autofs" {
-				p.mounts[mount] = strings.TrimSpace(second)
-			}
-		}
-	}
-	return p
-}
-
 var localTypes = []string{"ext4", "xfs", "btrfs", "zfs"}
-
-var mountEscapes = strings.NewReplacer(`\040`, " ", `\134`, `\`)
-
-// complaints says what standard error holds, apart from files that do not exist.
-type complaints struct{ ofSearch, ofFilter bool }
-
-func complaintsIn(stderr string) (c complaints) {
-	for line := range strings.Lines(stderr) {
-		program, message, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		isGrep := path.Base(program) == "grep"
-		switch isMissing := strings.HasSuffix(message, "No such file or directory"); {
-		case isGrep && (isMissing || strings.HasSuffix(message, "Permission denied")): // that file has no tokens
-		case isGrep, program == "find" && !strings.Contains(message, "/") && strings.Contains(message, "grep"):
-			c.ofFilter = true
-		case isMissing && strings.Contains(message, "/"):
-		case strings.Contains(message, "/lost+found"): // which an unprivileged guest cannot enter
-		case program == "find", program == "stat":
-			c.ofSearch = true
-		}
-	}
-	return c
-}
 
 // ParseSearch reads the output of lxc-compose-files and its variants, from GNU's programs or BusyBox.
 func ParseSearch(exit int, stdout, stderr []byte) Search {
-	out, complaints := splitOutput(string(stdout)), complaintsIn(string(stderr))
+	out := splitOutput(string(stdout))
+	complaints := complaintsIn(string(stderr), out.stops)
 	if isCut := exit < 0 || exit > 1; isCut || out.mounts["/"] == "" { // its tokens may end anywhere
 		return Search{IsCut: isCut}
 	}
-	s := Search{IsComplete: !complaints.ofSearch, Unsearched: out.stops}
+	s := Search{IsComplete: !complaints.ofSearch, Unsearched: slices.Collect(maps.Keys(out.stops))}
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
 		if mount == startOf(mount) {
 			continue
@@ -188,16 +132,60 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 			s.LocalMounts = append(s.LocalMounts, mount)
 		}
 	}
-	reader := tokenReader{portsLeft: mostPorts}
-	for _, name := range slices.Sorted(maps.Keys(out.modified)) {
-		file := File{Path: name, ModifiedAt: out.modified[name]}
-		if !complaints.ofFilter {
-			file.Project = reader.project(out.tokens[name], out.words[name])
-			file.IsCompose = isCompose(file.Project, out.words[name])
-		}
-		s.Files = append(s.Files, file)
+	slices.Sort(s.Unsearched)
+	// BusyBox's find starts no further program after one has failed, so there may be no complaint.
+	if complaints.ofFilter || len(out.words)+len(out.tokens) == 0 {
+		s.LacksFilter, out.tokens, out.words, out.claims, out.references = len(out.keywords) > 0, nil, nil, nil, nil
 	}
+	s.Files = out.readFiles(complaints.unopened)
 	return s
+}
+
+// readFiles gives a symlink the contents of its target only if the search has also come to that by its own path.
+func (out printed) readFiles(unopened map[string]bool) (files []File) {
+	reader, byIdentity := tokenReader{portsLeft: mostPorts}, map[string]File{}
+	for _, name := range slices.Sorted(maps.Keys(out.files)) {
+		file := File{Path: name, ModifiedAt: out.files[name].modified, IsEnv: !yamlFiles().MatchString(name)}
+		switch {
+		case unopened[name]:
+		case !file.IsEnv:
+			out.readYAML(&file, &reader)
+		case out.words != nil:
+			file.IsScanned = true
+			file.readEnv(out.claims[name])
+		}
+		files, byIdentity[out.files[name].identity] = append(files, file), file
+	}
+	for name, target := range out.targets {
+		link := byIdentity[target.identity]
+		if isEnv := !yamlFiles().MatchString(name); link.IsEnv != isEnv {
+			link = File{IsEnv: isEnv}
+		}
+		link.Path, link.ModifiedAt, link.Target = name, target.modified, link.Path
+		if own := out.stops[name].modified; own.After(link.ModifiedAt) && link.IsDated() { // it may lead elsewhere since
+			link.ModifiedAt = own
+		}
+		files = append(files, link)
+	}
+	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
+	return files
+}
+
+func (out printed) readYAML(file *File, reader *tokenReader) {
+	name := file.Path
+	file.Project = reader.project(out.tokens[name], out.words[name])
+	file.IsCompose = isCompose(file.Project, out.words[name])
+	if out.files[name].identity == "" {
+		file.deriveFromProject()
+		return
+	}
+	if file.IsScanned = out.keywords[name] != nil || file.IsCompose.IsKnown; !file.IsScanned {
+		return
+	}
+	found := keywordsIn(out.keywords[name])
+	file.HasServices, file.NamesProfiles, file.DefinesLAN = found.hasServices || file.IsCompose.Value, found.hasProfiles, found.definesLAN
+	file.References = references(out.references[name], found)
+	file.readClaims(out.claims[name], found)
 }
 
 // noSection is all that is printed of a file that has neither services nor include.

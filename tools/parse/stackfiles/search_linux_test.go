@@ -16,24 +16,25 @@ const webFile = "services:\n  web:\n    image: nginx\n    environment:\n      im
 
 var (
 	searchedFiles = []string{
-		"/opt/stacks/wiki/compose.yaml", "/home/al/docker/stacks/a b/app.yml", "/root/é/docker-compose.yml", "/etc/komodo/repos/r/a/compose.yaml",
+		"/opt/stacks/wiki/compose.yaml", "/home/al/lab/.shared/base.yml", "/home/al/docker/stacks/a b/app.yml", "/root/é/docker-compose.yml", "/etc/komodo/repos/r/a/compose.yaml",
 		"/var/lib/casaos/apps/a/docker-compose.yml", "/home/al/docker/portainer/data/compose/7/v2/docker-compose.yml",
 		allowlist.DockerVolumes + "/portainer_data/_data/compose/7/docker-compose.yml",
 		allowlist.DockerVolumes + "/dockhand/_data/stacks/home/wiki/compose.yaml",
 	}
 	unsearchedFiles = []string{
-		"/opt/a/.env", "/opt/a/compose.json", "/home/al/.config/compose.yaml", "/opt/a/b/c/d/e/compose.yaml", "/opt/a/node_modules/compose.yaml",
+		"/opt/a/.secret", "/opt/a/.b/c/a.env", "/root/.a.yaml", "/root/.ssh/a.env", "/opt/a/environment", "/opt/a/compose.json", "/home/al/.config/compose.yaml", "/opt/a/b/c/d/e/compose.yaml", "/opt/a/node_modules/compose.yaml",
 		"/opt/a:b/compose.yaml", "/opt/a\nfile 1 /opt/compose.yaml", "/etc/pve/compose.yaml", "/var/lib/compose.yaml", "/volume1/compose.yaml",
 		allowlist.DockerVolumes + "/db/_data/compose.yaml", allowlist.DockerVolumes + "/p/_data/compose/7/a/b/c/d/e/compose.yaml",
 	}
 	// hiddenFiles exist, behind a symlink or a mount point.
-	hiddenFiles = []string{"/opt/link/compose.yaml", "/opt/a/compose.yaml", "/mnt/disk/a/compose.yaml"}
+	hiddenFiles = []string{"/opt/link/compose.yaml", "/opt/b/nowhere.env", "/opt/b/loop.env", "/mnt/disk/a/compose.yaml"}
 )
 
 func plantStacks(t *testing.T) {
 	files := map[string]string{
-		"/opt/link": "-> /volume1", "/opt/a/compose.yaml": "-> .env", "/opt/big.yaml": webFile + strings.Repeat("#\n", 1<<17),
-		"/opt/other.yaml": "token: planted\n",
+		"/opt/link": "-> /volume1", "/opt/a/compose.yaml": "-> .secret", "/opt/big.yaml": webFile + "    ports: [8001:80]\n" + strings.Repeat("#\n", 1<<17),
+		"/opt/other.yaml": "token: planted\n", "/opt/shared.env": "APP_PORT=8002\nKEY=planted\n", "/opt/b/.env": "-> ../shared.env",
+		"/opt/b/nowhere.env": "-> gone", "/opt/b/loop.env": "-> loop.env",
 	}
 	for _, path := range slices.Concat(searchedFiles, unsearchedFiles) {
 		files[path] = webFile
@@ -68,7 +69,16 @@ func send(t *testing.T, id string, values ...string) Search {
 }
 
 func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
-	want := map[string]Fact[bool]{"/opt/big.yaml": {}, "/opt/other.yaml": {IsKnown: hasFilter}}
+	want := map[string]Fact[bool]{"/opt/big.yaml": {}, "/opt/other.yaml": {IsKnown: hasFilter}, "/opt/shared.env": {}, "/opt/b/.env": {}, "/opt/a/compose.yaml": {}}
+	for path, port := range map[string]int{"/opt/big.yaml": 8001, "/opt/shared.env": 8002, "/opt/b/.env": 8002} {
+		file, _ := s.File(path)
+		if slices.Contains(file.Ports.Values, PortRange{port, port}) != hasFilter || (file.Ports.Coverage == Literal) != hasFilter {
+			t.Errorf("%s: %+v", id, file)
+		}
+	}
+	if link, _ := s.File("/opt/a/compose.yaml"); link.IsScanned || s.LacksFilter == hasFilter {
+		t.Errorf("%s: a symlink to a file that is not searched gives %+v; lacks the filter: %t", id, link, s.LacksFilter)
+	}
 	for _, path := range searchedFiles {
 		want[path] = Fact[bool]{hasFilter, hasFilter}
 		if sibling := strings.Replace(path, ".y", "2.y", 1); !s.Lacks(sibling) || s.Lacks(path) {
@@ -78,7 +88,7 @@ func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
 	got := map[string]Fact[bool]{}
 	for _, file := range s.Files {
 		got[file.Path] = file.IsCompose
-		if file.ModifiedAt.IsZero() || file.Services.IsKnown != file.IsCompose.Value {
+		if file.ModifiedAt.IsZero() || file.Services.IsKnown != file.IsCompose.Value || slices.Contains(searchedFiles, file.Path) && !file.HasServices {
 			t.Errorf("%s: %+v", id, file)
 		}
 	}
@@ -102,9 +112,11 @@ func TestSearchOfAMachine(t *testing.T) {
 	for id, values := range routes {
 		checkSearch(t, id, send(t, id, values...), true)
 	}
+	testbed.SetUp(t, `mkdir /run/b; mv /opt/b/nowhere.env /opt/b/loop.env /run/b`) // Send accepts no complaint
 	if s := ParseSearch(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil); len(s.Files) <= len(searchedFiles) {
 		t.Errorf("through the gate: %+v", s)
 	}
+	testbed.SetUp(t, `mv /run/b/* /opt/b`)
 
 	t.Run("a further filesystem", func(t *testing.T) {
 		root := send(t, "lxc-compose-files", "101", "9")

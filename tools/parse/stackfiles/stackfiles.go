@@ -25,15 +25,29 @@ type Machine struct {
 	Objects
 }
 
-// A File is a YAML file. That alone does not show that a stack ever ran from it.
+// A File is a YAML file or an env file. That alone does not show that a stack ever ran from it.
 type File struct {
 	// Path is absolute, and the one on the machine, also for a file in a volume.
 	Path       string
 	ModifiedAt time.Time
+	// Target is the file that a symlink leads to, if the search has found it.
+	Target string
+	IsEnv  bool
 	// IsCompose is unknown where the filter cannot run, as with BusyBox.
 	IsCompose Fact[bool]
 	Project
+
+	// IsScanned is false if only its path and time are known. The fields below then say nothing.
+	IsScanned  bool
+	Ports      Mentions[PortRange]
+	Addresses  Mentions[netip.Addr]
+	References []Reference
+	// These go by keywords, and so hold also for a file that is not understood. DefinesLAN is for macvlan and ipvlan.
+	HasServices, NamesProfiles, DefinesLAN bool
 }
+
+// IsDated is false for the time that some package managers give to all their files.
+func (f File) IsDated() bool { return f.ModifiedAt.Unix() > 1 }
 
 // A Project is what one file declares, or several; see [Search.Project].
 type Project struct {

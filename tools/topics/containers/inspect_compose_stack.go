@@ -14,6 +14,7 @@ import (
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/show"
@@ -60,8 +61,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p), toolkit.JudgeOf(s))
 		for _, stack := range stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
-				out.SetFiles(stack.Members, stack.Differences, stack.IsCompared)
-				out.MissingFiles = stack.MissingFiles
+				out.SetFiles(stack.Members, stack.Differences, stack.FileVerdict)
 			}
 		}
 		versions := imagecheck.RememberedVersions(s)
@@ -84,9 +84,12 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 func removedStack(s *collect.Session, places []*collect.DockerPlace, name string, isFiltered bool, notFound error) (*judge.Stack, error) {
 	var found []*judge.Stack
 	var choices []show.Choice
-	for _, r := range stackread.Of(s, places, collect.WaitBriefly) {
+	runtimes := stackread.Of(s, places, collect.WaitBriefly)
+	isNamed := func(stack stackstate.Stack) bool { return strings.EqualFold(stack.Name, name) }
+	hasName := slices.ContainsFunc(runtimes, func(r stackread.Runtime) bool { return slices.ContainsFunc(r.Removed(), isNamed) })
+	for _, r := range runtimes {
 		for _, stack := range r.Removed() {
-			if strings.EqualFold(stack.Name, name) {
+			if isNamed(stack) || !hasName && isFolderOf(name, stack.Directory) {
 				found = append(found, judge.RemovedStack(r.Place, stack.Name, *stack.Removal, stack.Ports))
 				choices = append(choices, stackChoice(r.DockerPlace, stack.Name, isFiltered))
 			}
@@ -155,6 +158,11 @@ func chooseStack(places []*collect.DockerPlace, project string, named, isFiltere
 	if hits == nil {
 		hits = show.Only(all, func(x stack) bool {
 			return strings.EqualFold(x.project, project) || strings.EqualFold(runtimes.NativeName(x.project), project)
+		})
+	}
+	if hits == nil {
+		hits = show.Only(all, func(x stack) bool {
+			return slices.ContainsFunc(x.at.Containers, func(c model.Container) bool { return c.Project == x.project && isFolderOf(project, c.WorkingDir) })
 		})
 	}
 	names := func(of []stack) string {

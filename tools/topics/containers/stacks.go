@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
@@ -14,6 +16,7 @@ import (
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/ports"
+	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
@@ -52,6 +55,8 @@ type stackList struct {
 	isByName bool
 	// unfiltered counts the stacks of the given name and machines.
 	unfiltered int
+	// uncompared are those of them of which it is not known whether they differ.
+	uncompared []stackRow
 }
 
 type stackRow struct {
@@ -65,6 +70,7 @@ type stackRow struct {
 	// Differs is absent if no difference was found, but not everything could be compared, and for a removed stack.
 	Differs     *bool                   `json:"differs,omitempty"`
 	Differences []model.StackDifference `json:"differences,omitempty"`
+	model.FileVerdict
 	// These are those of a [model.StackRemoval].
 	LastSeenAt      string   `json:"last_seen_at,omitempty"`
 	LeftoverVolumes []string `json:"leftover_volumes,omitzero"`
@@ -72,6 +78,7 @@ type stackRow struct {
 
 	removal      *model.StackRemoval
 	unseenS      *int64
+	now          time.Time
 	isCompared   bool
 	hidesDiffers bool
 	members      []model.Container
@@ -161,14 +168,6 @@ var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with
 	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack")},
 	listStacks)
 
-// patience is greater where the files decide which rows are listed.
-func (in stacksIn) patience() collect.Patience {
-	if in.Stack != "" || in.State != "" || in.View().Filters() {
-		return collect.WaitBriefly
-	}
-	return collect.WaitUnlessSlow
-}
-
 func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	s.ExpectStackFiles()
 	places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
@@ -177,14 +176,20 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	}
 	out := &stackList{Items: []stackRow{}, view: in.View(), isByName: in.Stack != ""}
 	places = guestaddresses.WithLANAddresses(s, s.AskDocker(places))
-	answers, colours, runtimes := collect.Answers(places), toolkit.Colours{}, stackread.Of(s, places, in.patience())
+	answers, colours, runtimes := collect.Answers(places), toolkit.Colours{}, stackread.Of(s, places, collect.WaitUntilSure)
 	for _, f := range show.Only(judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, nil)...), judge.Finding.IsAboutState) {
 		colours.Add(f.Subject, f)
 	}
 	var named []stackRow
+	hasName := slices.ContainsFunc(runtimes, func(r stackread.Runtime) bool {
+		return slices.ContainsFunc(r.Stacks, func(stack stackstate.Stack) bool { return in.names(stack.Name) })
+	})
 	for _, r := range runtimes {
+		if r.Unanswered != nil {
+			s.Miss(r.Place.Node, collect.Wrapf(r.Unanswered, "the Compose files in %s were not read", r.Name()))
+		}
 		for _, stack := range r.Stacks {
-			if in.names(stack.Name) {
+			if in.names(stack.Name) || !hasName && isFolderOf(in.Stack, stack.Directory) {
 				row := rowOf(r.Place, stack, s.Begun)
 				row.colour = colours[r.Place.Subject(stack.Name)]
 				named = append(named, row)
@@ -192,12 +197,16 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 		}
 	}
 	out.unfiltered = len(named)
+	out.uncompared = show.Only(named, func(row stackRow) bool { return row.Unknown != nil })
 	show.Sort(named, func(a, b stackRow) int {
 		return cmp.Or(model.BoolInt(a.isRemoved())-model.BoolInt(b.isRemoved()), cmp.Compare(a.Name, b.Name))
 	})
 	named = column.Select(stackColumns, out.view, show.ProblemsFirst(named, stackRow.IsAmiss))
 	out.Items = append(out.Items, show.Only(named, in.hasState)...)
 	out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), UnsearchedMachines(model.Places(answers))
+	if len(named) == 0 && out.isAboutDifferences() && out.uncompared != nil {
+		out.InShort = "No stack is known to match, but " + strconv.Itoa(len(out.uncompared)) + " could not be compared."
+	}
 	out.FilesNotSearched = stackread.Unsearched(runtimes)
 	out.Items, out.Page = show.Cut(out.Items, in.Offset, in.Limit)
 	column.Record(stackColumns, out.view, out.Items)
@@ -264,7 +273,8 @@ func (l *stackList) Tables() []show.Table {
 	if !l.view.Filters() { // its own sentence also counts the stacks in other states
 		t.Title = l.InShort
 	}
-	t = t.Noted(toolkit.PageNote(l.Page, "stacks")).Noted(l.fileNotes()...)
+	t = t.Noted(toolkit.PageNote(l.Page, "stacks"))
+	t = l.withFileNotes(t)
 	t.NotedColumns = []string{"differs"}
 	t = t.Noted(show.If(l.FilesNotSearched != nil, "Files not read\t"+show.Few(l.FilesNotSearched)))
 	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...).Noted(l.Note, l.missingNote())}

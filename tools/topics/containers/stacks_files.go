@@ -1,6 +1,7 @@
 package containers
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -18,9 +19,10 @@ func rowOf(at model.ContainerPlace, stack stackstate.Stack, now time.Time) stack
 	whole := model.StackOf(stack.Members, stack.Name)
 	row := stackRow{
 		Stack: stack.Stack, Where: at.Where, Node: at.Node, Runtime: at.Runtime, Swarm: whole.Swarm, Missing: whole.Missing(),
-		Differences: stack.Differences, members: stack.Members, isCompared: stack.IsCompared, removal: stack.Removal,
+		Differences: stack.Differences, FileVerdict: stack.FileVerdict, now: now,
+		members: stack.Members, isCompared: stack.IsCompared, removal: stack.Removal,
 	}
-	if differs := len(stack.Differences) > 0; differs || stack.IsCompared && !row.isRemoved() {
+	if differs := len(stack.Differences) > 0; differs || stack.Unknown == nil && !row.isRemoved() {
 		row.Differs = &differs
 	}
 	if r := stack.Removal; r != nil {
@@ -57,39 +59,125 @@ func (r stackRow) differsText() string {
 	case r.Differences[0].Kind == model.DiffersByTime:
 		return "file newer"
 	}
-	return strings.Join(r.differenceWords(), ", ")
+	return strings.Join(show.Only(r.differenceWords(), func(word string) bool { return word != string(model.DiffersByTime) }), ", ")
 }
 
 // rowsForScreen empties the column differs, and so hides it, if it has nothing to report and was not asked for.
 func (l *stackList) rowsForScreen() []stackRow {
-	isWanted := l.view.Names("differs") || l.view.IsWide() || slices.ContainsFunc(l.Items, stackRow.hasDifferences)
+	isWanted := l.showsDiffers()
 	return show.Each(l.Items, func(row stackRow) stackRow {
 		row.hidesDiffers = !isWanted
 		return row
 	})
 }
 
-// fileNotes say what the cells have no room for.
-func (l *stackList) fileNotes() []string {
-	var removed, differing, newer []string
+func (l *stackList) isAboutDifferences() bool {
+	return l.view.Names("differs") || l.view.Names("differences")
+}
+
+func (l *stackList) showsDiffers() bool {
+	return l.view.Names("differs") || l.view.IsWide() || slices.ContainsFunc(l.Items, stackRow.hasDifferences)
+}
+
+// label adds the machine to the name of a stack that another machine has too.
+func (l *stackList) label(row stackRow) string {
+	isShared := slices.ContainsFunc(l.Items, func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where })
+	return show.ID(row.Name) + show.If(isShared, " in "+row.Text())
+}
+
+// withFileNotes says what the cells have no room for.
+func (l *stackList) withFileNotes(t show.Table) show.Table {
+	var removed, differing, missing []string
 	for _, row := range l.Items {
-		name := show.ID(row.Name)
-		if slices.ContainsFunc(l.Items, func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where }) {
-			name += " in " + row.Text()
+		if row.isRemoved() {
+			removed = append(removed, l.label(row)+": "+row.removalText())
 		}
-		switch {
-		case row.isRemoved():
-			removed = append(removed, name+": "+row.removalText())
-		case !row.hasDifferences():
-		case row.Differences[0].Kind == model.DiffersByTime:
-			newer = append(newer, name)
-		default:
+		if row.MissingFiles != nil {
+			missing = append(missing, l.label(row)+": "+show.Few(show.IDs(row.MissingFiles)))
+		}
+		if found := show.Only(row.Differences, func(d model.StackDifference) bool { return d.Kind != model.DiffersByTime }); found != nil {
 			const most = 2
-			texts := show.Texts(row.Differences[:min(len(row.Differences), most)])
-			differing = append(differing, name+": "+show.Join("; ", strings.Join(texts, "; "), show.More(len(row.Differences)-len(texts), "")))
+			texts := show.Texts(found[:min(len(found), most)])
+			differing = append(differing, l.label(row)+": "+show.Join("; ", strings.Join(texts, "; "), show.More(len(found)-len(texts), "")))
 		}
 	}
-	return slices.Concat(show.Beside("Differs", differing...), []string{show.If(newer != nil, "File newer\t"+show.Few(newer))}, show.Beside("Removed", removed...))
+	t = l.withPreviews(t.Noted(show.Beside("Differs", differing...)...).Noted(show.Beside("File newer", l.newerNotes()...)...))
+	t = t.Noted(show.Beside("File missing", missing...)...).Noted(show.Beside("Not compared", l.unknownNotes()...)...)
+	return t.Noted(show.Beside("Removed", removed...)...)
+}
+
+// A sharedNote is one text about several stacks.
+type sharedNote struct {
+	text   string
+	stacks []string
+}
+
+// sharedNotes lists stacks by their notes, in the order of first use.
+type sharedNotes []sharedNote
+
+func (notes *sharedNotes) add(stack, text string) {
+	i := slices.IndexFunc(*notes, func(n sharedNote) bool { return n.text == text })
+	if i < 0 {
+		i, *notes = len(*notes), append(*notes, sharedNote{text: text})
+	}
+	(*notes)[i].stacks = append((*notes)[i].stacks, stack)
+}
+
+func (notes sharedNotes) lines() []string {
+	return show.Each(notes, func(n sharedNote) string { return show.Few(n.stacks) + ": " + n.text })
+}
+
+// editedRows leaves out those whose note says what has changed, unless the list is about differences.
+func (l *stackList) editedRows() []stackRow {
+	return show.Only(l.Items, func(row stackRow) bool {
+		return row.hasDifferences() && (row.Differences[0].Kind == model.DiffersByTime || l.isAboutDifferences())
+	})
+}
+
+func (l *stackList) newerNotes() []string {
+	var notes sharedNotes
+	for _, row := range l.editedRows() {
+		for _, d := range row.Differences {
+			if at, err := time.Parse(time.RFC3339, d.ModifiedAt); err == nil {
+				notes.add(l.label(row), show.ID(d.File)+", changed "+show.Ago(*show.AgeS(row.now, at.Unix())))
+			}
+		}
+	}
+	return notes.lines()
+}
+
+// withPreviews prints a few commands. Each stack's own screen has its command.
+func (l *stackList) withPreviews(t show.Table) show.Table {
+	const most = 3
+	rows := show.Only(l.editedRows(), func(row stackRow) bool { return row.Preview != "" })
+	if len(rows) > most {
+		return t.Noted("Preview\t`pvelens stacks NAME` prints the Compose command for each")
+	}
+	return t.NotedCommand("Preview", show.Each(rows, func(row stackRow) string { return row.Preview })...)
+}
+
+// unknownNotes also has the stacks that a filter of differences has left out. While the column is hidden, it leaves out
+// those that never have files to compare.
+func (l *stackList) unknownNotes() []string {
+	rows := l.Items
+	if l.isAboutDifferences() {
+		rows = l.uncompared
+	}
+	var notes sharedNotes
+	for _, row := range show.Only(rows, func(row stackRow) bool { return row.Unknown != nil }) {
+		switch cause := row.Unknown.Cause; {
+		case cause == model.UnknownByMissingFile && slices.Contains(row.MissingFiles, row.Unknown.File) && !l.isAboutDifferences():
+		case (cause == model.UnknownWithoutFiles || cause == model.UnknownWithoutSearch) && !l.showsDiffers():
+		default:
+			notes.add(l.label(row), row.Unknown.Reason)
+		}
+	}
+	return notes.lines()
+}
+
+// isFolderOf reports whether a name is that of a stack's directory.
+func isFolderOf(name, directory string) bool {
+	return name != "" && directory != "" && strings.EqualFold(path.Base(directory), name)
 }
 
 func (r stackRow) removalText() string {

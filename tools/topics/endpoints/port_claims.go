@@ -1,6 +1,7 @@
 package endpoints
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // surveyProxies reads the listeners of all machines, and the routes of their proxies. It asks only for the
-// containers of machines with a web server. doubts are the proxies, and the failures that may hide one.
+// containers of machines with a web server. doubts are the failures that may hide a proxy.
 func surveyProxies(s *collect.Session, inv *collect.Inventory) (hosts []services.Host, doubts []string) {
 	quiet := s.Isolated()
 	mayProxy := map[string]bool{}
@@ -31,8 +32,8 @@ func surveyProxies(s *collect.Session, inv *collect.Inventory) (hosts []services
 	places := show.Only(quiet.ScannedDockerPlaces(inv), func(p *collect.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
 	hosts = survey.Listeners(quiet, inv, collect.Answers(quiet.AskDocker(places)))
 	remembered, _ := baseline.Known(s)
-	hosts, unread := sites.SurveyProxies(quiet, inv, hosts, remembered)
-	return hosts, append(doubts, unread...)
+	hosts, failures := sites.SurveyProxies(quiet, inv, hosts, remembered)
+	return hosts, append(doubts, failures...)
 }
 
 // lastUsers returns the ports that scans have seen in use on a host.
@@ -70,6 +71,9 @@ func (scope serviceScope) claimsBeside(s *collect.Session, hosts []services.Host
 		}
 	}
 	return show.Only(portclaims.Covering(claims, q.Port), func(c portclaims.Claim) bool {
+		if c.IsMention() && isListed[c.Subject] { // the row is what its file is about
+			return false
+		}
 		return q.Protocol == "" || c.Protocol == "" || c.Protocol == q.Protocol
 	})
 }
@@ -87,7 +91,7 @@ func claimTable(title string, claims []portclaims.Claim, withMachine bool) show.
 func claimsInShort(claims []portclaims.Claim) string {
 	var names []string
 	for _, c := range claims {
-		names = show.AppendOnce(names, show.ID(c.Name)+" ("+strings.ReplaceAll(string(c.Kind), "_", " ")+")")
+		names = show.AppendOnce(names, show.ID(cmp.Or(c.Name, c.File))+" ("+strings.ReplaceAll(string(c.Kind), "_", " ")+")")
 	}
 	return show.If(names != nil, "Claims: "+show.Few(names)+".")
 }

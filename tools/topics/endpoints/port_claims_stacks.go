@@ -8,26 +8,34 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/services"
+	"pvelens/tools/model/stackstate"
 	"pvelens/tools/show"
 )
 
 // claimsOfStacks takes the runtimes of one machine. doubts are the stacks that may claim further ports.
 func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.DockerPlace, patience collect.Patience) (claims []portclaims.Claim, doubts []string) {
 	for _, r := range stackread.Of(s, places, patience) {
-		if r.LacksFiles() {
-			doubts = append(doubts, "removed stacks and unapplied edits: the search for Compose files did not finish")
-		}
-		for _, name := range r.Unreadable {
-			doubts = append(doubts, "stack "+show.ID(name)+", which has left a volume, and whose file could not be read")
-		}
+		claims = append(claims, portclaims.OfFiles(h, r.Naming.Files)...)
 		for _, stack := range r.Stacks {
 			claims = append(claims, portclaims.OfStack(h, stack)...)
-			if stack.Doubt != "" && (r.IsSearched || !r.ListsDocker()) {
-				doubts = append(doubts, "stack "+show.ID(stack.Name)+", which "+string(stack.Doubt))
-			}
 		}
+		doubts = append(doubts, doubtsAboutFiles(r)...)
 	}
 	return claims, doubts
+}
+
+func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
+	if r.LacksFiles() {
+		return []string{"removed stacks and unapplied edits: the search for Compose files did not finish; try again"}
+	}
+	const value = "a port"
+	for _, stack := range show.Only(r.Stacks, func(s stackstate.Stack) bool { return s.PortDoubt.Cause != stackstate.NoDoubt }) {
+		doubts = append(doubts, "stack "+show.ID(stack.Name)+": "+stack.PortDoubt.Text(value, stack.Remedy()))
+	}
+	if doubt := r.Naming.PortDoubt; doubt.Cause != stackstate.NoDoubt {
+		doubts = append(doubts, doubt.Text(value, ""))
+	}
+	return doubts
 }
 
 // claimsOfStacksOn takes hosts whose runtimes the session has asked already.

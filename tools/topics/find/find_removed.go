@@ -35,7 +35,7 @@ func (f *finder) matchRemoved(where model.Where, stack stackstate.Stack) (why st
 	if q.text.in(stack.Name) {
 		return "", true
 	}
-	hasPort := func(c stackstate.Claim) bool { return !c.IsDefault && c.Port.Has(q.port.Number, q.port.Protocol) }
+	hasPort := func(c stackstate.Claim) bool { return c.Port.Has(q.port.Number, q.port.Protocol) }
 	switch {
 	case q.port.Number != 0:
 		isThere := !q.hasHost() || f.owners[where.Subject("")] || f.isDockerHostAddress(where.Host)

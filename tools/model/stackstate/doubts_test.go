@@ -1,0 +1,105 @@
+package stackstate
+
+import (
+	"net/netip"
+	"slices"
+	"testing"
+
+	"pvelens/tools/parse/stackfiles"
+	"pvelens/tools/show"
+)
+
+func TestOnlyWhatCouldClashIsADoubt(t *testing.T) {
+	type change = func(*machine)
+	edit := func(m *machine) { m.file(shopFile).ModifiedAt = edited }
+	ports := func(name string, c stackfiles.Coverage) change {
+		return func(m *machine) { m.file(name).Ports.Coverage = c }
+	}
+	addresses := func(c stackfiles.Coverage) change {
+		return func(m *machine) { m.file(shopFile).Addresses.Coverage = c }
+	}
+	setInEnv := func(m *machine) {
+		m.file(envFile).Ports.Values = []stackfiles.PortRange{{First: 8080, Last: 8080}}
+		m.file(envFile).Addresses.Values = []netip.Addr{netip.MustParseAddr("10.0.0.5")}
+	}
+	unreadPort, down := ports(shopFile, stackfiles.PartlyRead), func(m *machine) { m.down("shop") }
+	hiddenBase := func(m *machine) { m.refer(stackfiles.Extended, "/var/www/a.yml") }
+	for name, c := range map[string]struct {
+		changes       []change
+		port, address DoubtCause
+		scope         Scope
+	}{
+		"an edit alone":               {changes: []change{edit}},
+		"an applied variable":         {changes: []change{unreadPort}},
+		"an edited one":               {changes: []change{unreadPort, edit}, port: ValueNotRead},
+		"one in the base":             {changes: []change{ports(baseFile, stackfiles.PartlyRead), edit}, port: ValueNotRead},
+		"one with a default":          {changes: []change{ports(shopFile, stackfiles.HasDefaults), edit}},
+		"one that the env file sets":  {changes: []change{ports(shopFile, stackfiles.NeedsEnv), setInEnv, edit}},
+		"one that a shell sets":       {changes: []change{ports(shopFile, stackfiles.NeedsEnv), edit}, port: ValueNotRead},
+		"an unread value in env":      {changes: []change{ports(shopFile, stackfiles.HasDefaults), ports(envFile, stackfiles.PartlyRead), edit}, port: ValueNotRead},
+		"one that no port uses":       {changes: []change{ports(envFile, stackfiles.PartlyRead), edit}},
+		"an unfiltered edit":          {changes: []change{ports(shopFile, stackfiles.Unfiltered), edit}, port: FileNotFiltered},
+		"BusyBox":                     {changes: []change{ports(shopFile, stackfiles.Unfiltered), edit, func(m *machine) { m.files.LacksFilter = true }}, port: NoFilter},
+		"a profile that is off":       {changes: []change{unreadPort, func(m *machine) { m.declare(stackfiles.Service{Name: "ui"}) }}, port: ValueNotRead},
+		"a copy":                      {changes: []change{unreadPort, func(m *machine) { m.containers[0].Hostname = "0123456789ab" }}, port: ValueNotRead},
+		"a base that is out of reach": {changes: []change{hiddenBase}, port: FileOutsideSearch},
+		"an edit beside it":           {changes: []change{hiddenBase, edit}, port: FileOutsideSearch, address: FileOutsideSearch, scope: DockerLANs},
+		"an env file out of reach":    {changes: []change{func(m *machine) { m.refer(stackfiles.EnvFile, "") }, edit}},
+		"variables out of reach": {
+			changes: []change{ports(shopFile, stackfiles.HasDefaults), func(m *machine) { m.containers[0].Compose.EnvFiles = []string{"/etc/shop.env"} }},
+			port:    FileOutsideSearch,
+		},
+		"a deleted file": {changes: []change{func(m *machine) { m.delete(shopFile) }}},
+
+		"removed as it was seen":          {changes: []change{unreadPort, down}},
+		"removed and edited":              {changes: []change{unreadPort, down, edit}, port: ValueNotRead},
+		"never seen running":              {changes: []change{unreadPort, leftovers}, port: ValueNotRead},
+		"never seen, but read":            {changes: []change{leftovers}},
+		"removed from the host's network": {changes: []change{func(m *machine) { m.containers[1].NetworkMode = "host" }, down}, port: UsesHostNetwork},
+
+		"an unread address":   {changes: []change{addresses(stackfiles.PartlyRead), edit}, address: ValueNotRead, scope: DockerLANs},
+		"an address from env": {changes: []change{addresses(stackfiles.NeedsEnv), setInEnv, edit}, address: ValueNotRead, scope: PublicLANs},
+		"a network of its own": {
+			changes: []change{addresses(stackfiles.PartlyRead), edit, func(m *machine) { m.file(baseFile).DefinesLAN = true }},
+			address: ValueNotRead, scope: AnyNetwork,
+		},
+	} {
+		m := newUsualShop()
+		for _, change := range c.changes {
+			change(m)
+		}
+		if d := m.shop().Doubts; d.PortDoubt.Cause != c.port || d.AddressDoubt.Cause != c.address || c.address != NoDoubt && d.AddressScope != c.scope {
+			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
+
+func TestOnlyEnvFilesOfComposeCount(t *testing.T) {
+	m := newUsualShop()
+	m.write("/root/example/compose.yaml").References = []stackfiles.Reference{{Kind: stackfiles.EnvFile, Path: "../shared.env"}}
+	m.containers[0].Compose.EnvFiles = []string{"/srv/given.env"}
+	counted := []string{envFile, "/root/example/.env.sample", "/root/shared.env", "/srv/given.env"}
+	for _, name := range append(counted[1:], "/opt/rails/.env") {
+		m.put(name)
+	}
+	f := m.facts()
+	files := show.Only(f.Naming(f.Stacks()).Files, func(file stackfiles.File) bool { return file.IsEnv })
+	if got := show.Each(files, func(file stackfiles.File) string { return file.Path }); !slices.Equal(got, counted) {
+		t.Error(got)
+	}
+}
+
+func TestAFileOfNoStackIsADoubtOnlyWithoutAFilter(t *testing.T) {
+	for _, lacksFilter := range []bool{false, true} {
+		m := newShop()
+		m.files.LacksFilter, m.file(shopFile).Ports.Coverage = lacksFilter, stackfiles.Unfiltered
+		if f := m.facts(); f.Naming(f.Stacks()).PortDoubt != (Doubt{}) {
+			t.Error("a running stack that was not edited casts doubt")
+		}
+		m.write(exampleFile).Ports.Coverage = stackfiles.Unfiltered
+		f := m.facts()
+		if d := f.Naming(f.Stacks()).Doubts; (d.PortDoubt == Doubt{NoFilter, exampleFile}) != lacksFilter || d.AddressDoubt != (Doubt{}) {
+			t.Errorf("%+v", d)
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package model
+
+import "pvelens/tools/show"
+
+// An UnknownDifference says why it is not known whether a stack differs from its files.
+type UnknownDifference struct {
+	Cause UnknownCause `json:"cause"`
+	// File is the input that the cause is about, or the symlink or mount before it.
+	File   string `json:"file,omitempty"`
+	Reason string `json:"reason"`
+}
+
+// NewUnknownDifference takes "" for a cause that is about no file.
+func NewUnknownDifference(cause UnknownCause, file string) *UnknownDifference {
+	return &UnknownDifference{cause, file, cause.reason(show.ID(file))}
+}
+
+// A FileVerdict is what a stack's files show besides its differences.
+type FileVerdict struct {
+	// Unknown is set if the stack has containers, and it is not known whether they differ from its files.
+	Unknown *UnknownDifference `json:"differs_unknown,omitempty"`
+	// MissingFiles are those in its containers' labels that certainly no longer exist.
+	MissingFiles []string `json:"missing_files,omitempty"`
+	// Preview shows what applying a newer file would do. It is for a shell on the stack's machine.
+	Preview string `json:"preview_command,omitempty" verbatim:"true"`
+}
+
+// An UnknownCause is the kind of an [UnknownDifference].
+type UnknownCause string
+
+// The causes.
+const (
+	UnknownWithoutFiles  UnknownCause = "no_compose_file"
+	UnknownWithoutSearch UnknownCause = "not_searched"
+	UnknownInManager     UnknownCause = "in_manager"
+	UnknownByMissingFile UnknownCause = "file_missing"
+	UnknownOutsideSearch UnknownCause = "outside_search"
+	UnknownBehindStop    UnknownCause = "behind_link_or_mount"
+	UnknownByInputs      UnknownCause = "inputs_not_read"
+	UnknownByTime        UnknownCause = "time_not_usable"
+	UnknownByVariable    UnknownCause = "path_has_variable"
+	UnknownByOverride    UnknownCause = "other_files_differ"
+	UnknownByCopy        UnknownCause = "container_copied"
+	UnknownAfterRun      UnknownCause = "compose_ran_since"
+)
+
+// reason is a clause about the stack.
+func (c UnknownCause) reason(file string) string {
+	switch c {
+	case UnknownWithoutFiles:
+		return "no container names a Compose file"
+	case UnknownInManager:
+		return "the files are in Portainer, on another machine or in an unknown place"
+	case UnknownByMissingFile:
+		return file + " is missing"
+	case UnknownOutsideSearch:
+		return file + " is outside the places and names that are searched"
+	case UnknownBehindStop:
+		return "an input is behind the symlink or mount " + file
+	case UnknownByInputs:
+		return "which further files " + file + " uses could not be read"
+	case UnknownByTime:
+		return "the time of " + file + " is unset or in the future"
+	case UnknownByVariable:
+		return "a variable decides whether " + file + " is an input"
+	case UnknownByOverride:
+		return "it depends on whether " + file + " is used"
+	case UnknownByCopy:
+		return "an updater or Portainer has recreated a container without reading the files"
+	case UnknownAfterRun:
+		return "Compose has run since the last edit, and kept older containers, as is usual after an update"
+	}
+	return "the search for files has failed, or the runtime is not root's Docker"
+}

@@ -1,0 +1,52 @@
+package stackfiles
+
+import "strings"
+
+// keywords counts the keys that composeKeywords has found in a file. They include those in a text of several lines.
+type keywords struct {
+	ports, addresses int
+	references       map[ReferenceKind]int
+	// usualEnvFiles counts "env_file: .env".
+	usualEnvFiles int
+
+	hasServices, hasProfiles, definesLAN bool
+}
+
+func keywordsIn(lines []string) keywords {
+	found := keywords{references: map[ReferenceKind]int{}}
+	margin := func(line string) int { return len(line) - len(strings.TrimLeft(line, " ")) }
+	top := 0 // the margin of the sections
+	if len(lines) > 0 {
+		top = margin(lines[0])
+	}
+	for _, line := range lines {
+		top = min(top, margin(line))
+	}
+	for _, line := range lines {
+		name, value, _ := strings.Cut(line, ":")
+		switch key := strings.TrimFunc(name, func(r rune) bool { return r < 'a' || r > 'z' }); key {
+		case "services":
+			found.hasServices = found.hasServices || margin(line) == top
+		case "ports":
+			found.ports++
+		case "ipv4_address":
+			found.addresses++
+		case "profiles":
+			found.hasProfiles = true
+		case "driver":
+			found.definesLAN = true
+		case string(Included):
+			if margin(line) == top {
+				found.references[Included]++
+			}
+		case string(EnvFile):
+			found.references[EnvFile]++
+			if value != "" {
+				found.usualEnvFiles++
+			}
+		case string(Extended):
+			found.references[Extended]++
+		}
+	}
+	return found
+}
