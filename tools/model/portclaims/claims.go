@@ -39,13 +39,13 @@ type Claim struct {
 	// Name is that of the service, container, stack or site.
 	Name   string `json:"name,omitempty"`
 	Reason string `json:"reason"`
-	// File is the Compose file or env file that names the port.
-	File string `json:"file,omitempty"`
 	// Unsure is set if the claim may be on another port or machine.
 	Unsure bool `json:"unsure,omitempty"`
 
 	// Protocol is "" if it is not known. A port is free only if no protocol has a claim on it.
 	Protocol procfs.Protocol `json:"protocol,omitempty"`
+	// File is the Compose file or env file that names the port.
+	File string `json:"file,omitempty"`
 	// Subject is that of the machine, or "" if it could be any.
 	Subject string `json:"-"`
 }

@@ -70,11 +70,11 @@ type stackRow struct {
 	// Differs is absent if no difference was found, but not everything could be compared, and for a removed stack.
 	Differs     *bool                   `json:"differs,omitempty"`
 	Differences []model.StackDifference `json:"differences,omitempty"`
-	model.FileVerdict
 	// These are those of a [model.StackRemoval].
 	LastSeenAt      string   `json:"last_seen_at,omitempty"`
 	LeftoverVolumes []string `json:"leftover_volumes,omitzero"`
 	FilesUnchecked  bool     `json:"files_unchecked,omitempty"`
+	model.FileVerdict
 
 	removal      *model.StackRemoval
 	unseenS      *int64
