@@ -21,7 +21,7 @@ type AddressAdvice struct {
 	// DHCPNote says how to declare the network's DHCP range while that is unknown. ProfileExample is the line for it.
 	DHCPNote       string `json:"dhcp_note,omitempty"`
 	ProfileExample string `json:"profile_example,omitempty" verbatim:"true"`
-	// DeclarationNote is set if stopped guests are in doubt. It says where the line Declaration belongs.
+	// DeclarationNote is set if only stopped guests are in doubt. It says where the line Declaration belongs.
 	// StoppedGuests gives the known addresses of each.
 	DeclarationNote string `json:"declaration_note,omitempty"`
 	Declaration     string `json:"declaration,omitempty" verbatim:"true"`
@@ -52,11 +52,10 @@ func adviceFor(s *collect.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	if c.NoSignOfUse && b.NeedsRange(address) {
 		advice.askForRange(s, b, address)
 	}
-	undeclared := b.Undeclared(address)
-	if c.Doubt != "" && b.HasUncheckedGuests(address) || c.NoSignOfUse && len(undeclared) > 0 {
+	if c.Doubt != "" && b.HasUncheckedGuests(address) {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
 			toolkit.ObserveCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
-		advice.offerDeclaration(s, b, undeclared, c.Doubt != "")
+		advice.offerDeclaration(s, b, b.Undeclared(address))
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
 		advice.Hint = "To be sure, look at your router's list of devices, or start an LXC guest in this network."
 		advice.steps = []step{{text: advice.Hint}} // a range would not settle it
@@ -91,18 +90,13 @@ func (a *AddressAdvice) askForRange(s *collect.Session, b *addressbook.Book, add
 	a.steps = append(a.steps, next)
 }
 
-// offerDeclaration takes whether the answer has named the guests already.
-func (a *AddressAdvice) offerDeclaration(s *collect.Session, b *addressbook.Book, guests []addressbook.StoppedGuest, areNamed bool) {
+func (a *AddressAdvice) offerDeclaration(s *collect.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
 	entries := addressbook.Declare(b.Declared, guests)
 	if len(guests) == 0 || len(entries) > mostConciseGuests && !toolkit.Uncut(s, 0) {
 		return
 	}
 	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
-	who := show.Either(len(guests) == 1, "it", "they")
-	if !areNamed {
-		who = "the stopped " + show.Few(show.Each(guests, func(g addressbook.StoppedGuest) string { return g.Who }))
-	}
-	condition := "If " + who + show.Either(len(guests) == 1, " has", " have") + " no address beyond those that pvelens knows, "
+	condition := "If " + show.Either(len(guests) == 1, "it has", "they have") + " no address beyond those that pvelens knows, "
 	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
 	a.DeclarationNote = condition + action
 	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
