@@ -20,6 +20,8 @@ func TestAStaleEntryHidesNoDevice(t *testing.T) {
 	}
 	l, random := newLab(t), rand.New(rand.NewPCG(1, 0))
 	fromNode, fromGuest := l.addUnrouted(random, 1, guestTroubles[0], false), l.addUnrouted(random, 2, guestTroubles[0], false)
+	// A bridge takes the lowest MAC of its ports, and forgets its neighbours when that changes.
+	l.run("ip link set", fromNode.bridge(), "address 02:00:00:00:00:01")
 	l.run("ip address add", fromNode.take("the node")+subnetMask, "dev", fromNode.bridge())
 
 	type device struct{ what, address, want string }
