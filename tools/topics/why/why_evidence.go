@@ -70,8 +70,10 @@ func (w *TraceSource) readSettings(facts *evidence.Facts, machines []*locate.Mac
 		}
 		var err error
 		if facts.Settings[m], err = recent.Settings(w.Session.Isolated(), m.Guest, facts.Edits[m]); err != nil {
-			w.Session.Tolerate(m.Node, collect.Wrapf(err, "the times of Proxmox VE's settings"))
 			unread = append(unread, m)
+			if _, unreached := m.Guest.In.At(m.Node); unreached == nil { // otherwise that is reported already
+				w.Session.Tolerate(m.Node, collect.Wrapf(err, "the times of Proxmox VE's settings"))
+			}
 		}
 	}
 	return unread
