@@ -22,6 +22,9 @@ type Effect string
 // A Reach says how far a form goes, and how far a profile or a gate lets it go.
 type Reach string
 
+// A Trait is a property of some forms, which traits.go lists.
+type Trait string
+
 type argv []string
 
 // exits lists a form's good exit statuses. With partial, exit 1 is good only if
@@ -131,6 +134,9 @@ func (f Form) EntersGuest() bool { return len(f.commands()) > 1 }
 // ReadsLogs reports whether the form returns unfiltered log text. It needs log access as well
 // as its access level, and its Cap applies to standard error too, where containers also print.
 func (f Form) ReadsLogs() bool { return f.output == logText }
+
+// Is reports whether the form has a trait.
+func (f Form) Is(t Trait) bool { return slices.Contains(traits[t], f.ID) }
 
 // Has reports whether e is or includes one.
 func (e Effect) Has(one Effect) bool {

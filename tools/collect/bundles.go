@@ -7,6 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/transport"
 )
 
@@ -14,39 +15,6 @@ import (
 // are kept as the replies to those commands. One whose part is missing or in doubt is sent itself.
 
 const checkupCommand = "qemu-checkup"
-
-// A part is the output of one program of a bundle.
-type part struct {
-	command   string
-	stdout    []byte
-	succeeded bool
-}
-
-func heading(command string) []byte { return []byte("\x00" + command + "\n") }
-
-// splitBundle returns the parts that ended, and the output of find's own search. That can hold
-// anything, so no heading is looked for in it. searched is false if the output ends before it.
-func splitBundle(out []byte) (parts []part, own []byte, searched bool) {
-	if len(out) > 0 && out[0] != 0 {
-		return nil, out, true
-	}
-	head, own, searched := bytes.Cut(out, heading("rest"))
-	for _, section := range bytes.Split(head, []byte{0})[1:] {
-		name, stdout, isWhole := bytes.Cut(section, []byte("\n"))
-		if !isWhole {
-			break
-		}
-		if string(name) == "ok" && len(parts) > 0 {
-			parts[len(parts)-1].succeeded = true
-		} else {
-			parts = append(parts, part{command: string(name), stdout: stdout})
-		}
-	}
-	if last := len(parts) - 1; last >= 0 && !searched && !parts[last].succeeded {
-		parts = parts[:last]
-	}
-	return parts, own, searched
-}
 
 func (s *Session) keepPart(e *Entry, command string, values []string, result transport.Result) {
 	s.root().bundled.Store(questionOf(e, command, values), Output{Result: result, Form: allowlist.ByID(command), Root: true})
@@ -66,13 +34,13 @@ type dockerUnitSeen struct {
 }
 
 // keepSurveyParts drops a list of containers that lacks a running one, which has started since.
-func (s *Session) keepSurveyParts(p *DockerPlace, parts []part, running []string) {
+func (s *Session) keepSurveyParts(p *DockerPlace, parts []bundle.Part, running []string) {
 	for _, part := range parts {
-		if part.command == dockerListCommand {
+		if part.Command == dockerListCommand {
 			s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true)
 		}
 	}
-	s.keepDockerParts(p, slices.DeleteFunc(parts, func(one part) bool { return one.command == dockerListCommand && !listsAll(one.stdout, running) }))
+	s.keepDockerParts(p, slices.DeleteFunc(parts, func(one bundle.Part) bool { return one.Command == dockerListCommand && !listsAll(one.Stdout, running) }))
 }
 
 func listsAll(ps []byte, ids []string) bool {
@@ -91,12 +59,12 @@ func withoutParts(stdout []byte) []byte {
 		return stdout
 	}
 	return reducedAgentReply(stdout, func(out []byte) []byte {
-		parts, own, _ := splitBundle(out)
-		df := slices.IndexFunc(parts, func(p part) bool { return p.command == dfCommand })
+		parts, own, _ := bundle.Split(out)
+		df := slices.IndexFunc(parts, func(p bundle.Part) bool { return p.Command == dfCommand })
 		if df < 0 {
 			return own
 		}
-		return slices.Concat(heading(dfCommand), parts[df].stdout, heading("rest"), own)
+		return slices.Concat(bundle.Heading(dfCommand), parts[df].Stdout, bundle.Heading("rest"), own)
 	})
 }
 
@@ -137,15 +105,15 @@ func (s *Session) awaitCheckup(p *DockerPlace, command string) {
 		if err != nil {
 			return struct{}{}, err // each command meets it again
 		}
-		parts, own, searched := splitBundle(out.Stdout)
+		parts, own, searched := bundle.Split(out.Stdout)
 		for _, part := range parts {
 			// A search that finds nothing, or misses a file, fails without a message.
-			if part.succeeded || len(out.Stderr) == 0 {
-				result := transport.Result{Stdout: part.stdout}
-				if !part.succeeded {
+			if part.Succeeded || len(out.Stderr) == 0 {
+				result := transport.Result{Stdout: part.Stdout}
+				if !part.Succeeded {
 					result.Exit = 1
 				}
-				s.keepPart(p.Entry, part.command, values, result)
+				s.keepPart(p.Entry, part.Command, values, result)
 			}
 		}
 		if searched && out.Exit <= 1 {

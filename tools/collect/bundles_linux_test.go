@@ -8,23 +8,24 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 )
 
 // script returns a stand-in for a program that needs a daemon.
 func script(text string) string { return "#!/bin/sh\n" + text + "\n" }
 
 // runBundle sends a bundle to a guest with some files.
-func runBundle(t *testing.T, files map[string]string, id string, values ...string) (summary string, parts []part, own []byte) {
+func runBundle(t *testing.T, files map[string]string, id string, values ...string) (summary string, parts []bundle.Part, own []byte) {
 	t.Helper()
 	testbed.Plant(t, files)
 	out := testbed.Send(t, id, values...)
-	parts, own, searched := splitBundle(out)
+	parts, own, searched := bundle.Split(out)
 	if !searched {
 		t.Fatalf("find did not reach its search: %q", out)
 	}
 	for _, p := range parts {
-		if p.command != "qemu-filesystems" && (strings.HasPrefix(string(p.stdout), "stub") || len(p.stdout) == 0 && p.command == "qemu-kernel-log") {
-			summary += fmt.Sprintf("%s %v %s;", p.command, p.succeeded, bytes.TrimSpace(p.stdout))
+		if p.Command != "qemu-filesystems" && (strings.HasPrefix(string(p.Stdout), "stub") || len(p.Stdout) == 0 && p.Command == "qemu-kernel-log") {
+			summary += fmt.Sprintf("%s %v %s;", p.Command, p.Succeeded, bytes.TrimSpace(p.Stdout))
 		}
 	}
 	return summary, parts, own
@@ -41,8 +42,8 @@ func TestSurveyAsksDockerOnlyWhileItIsActive(t *testing.T) {
 			t.Errorf("the parts are %q, want %q before the processes: %.200q", got, want, own)
 		}
 		df := parts[len(parts)-1]
-		if _, ok := parse.FilesystemsOfDF(df.stdout); !ok || !df.succeeded {
-			t.Errorf("df printed %q", df.stdout)
+		if _, ok := parse.FilesystemsOfDF(df.Stdout); !ok || !df.Succeeded {
+			t.Errorf("df printed %q", df.Stdout)
 		}
 		files["run/systemd/units/invocation:docker.service"] = "-> 0123456789abcdef" // it dangles, as that of systemd does
 	}
@@ -78,8 +79,8 @@ func TestChainedBundlesWorkWithGNUAndBusyBox(t *testing.T) {
 		}
 		const want = "qemu-docker-settings-inspect true container;qemu-docker-overview false system;"
 		got := ""
-		for _, p := range chainedParts(testbed.Send(t, settingsBundle, "101", strings.Repeat("a", 64))) {
-			got += fmt.Sprintf("%s %v %s;", p.command, p.succeeded, bytes.TrimSpace(p.stdout))
+		for _, p := range bundle.Chained(testbed.Send(t, settingsBundle, "101", strings.Repeat("a", 64))) {
+			got += fmt.Sprintf("%s %v %s;", p.Command, p.Succeeded, bytes.TrimSpace(p.Stdout))
 		}
 		if got != want {
 			t.Errorf("with %s, the parts are %q, want %q", tools, got, want)
@@ -102,9 +103,9 @@ func TestCheckupRunsEachPartOnce(t *testing.T) {
 func TestAPartThatIsCutOffIsDropped(t *testing.T) {
 	const whole = "\x00a\nfirst\n\x00b\nsecond\n\x00ok\n\x00rest\nown\n"
 	for end := 1; end <= len(whole); end++ {
-		parts, _, _ := splitBundle([]byte(whole[:end]))
+		parts, _, _ := bundle.Split([]byte(whole[:end]))
 		for _, p := range parts {
-			if got := fmt.Sprint(p.command, " ", string(p.stdout), p.succeeded); got != "a first\nfalse" && got != "b second\ntrue" {
+			if got := fmt.Sprint(p.Command, " ", string(p.Stdout), p.Succeeded); got != "a first\nfalse" && got != "b second\ntrue" {
 				t.Errorf("%q has the part %q", whole[:end], got)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/busybox"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
@@ -48,7 +49,7 @@ func (s *Session) searchBusyBoxVM(p *DockerPlace) (vmSearch, error) {
 	if err != nil {
 		return vmSearch{}, err
 	}
-	parts, own, _ := splitBundle(out.Stdout)
+	parts, own, _ := bundle.Split(out.Stdout)
 	switch {
 	case out.Exit == exitNotInstalled, busybox.Rejected(own, out.Stderr):
 		return vmSearch{}, NotInspectable(p.Guest.Subject(), "its BusyBox lacks programs or options that the search needs")
@@ -73,23 +74,23 @@ func (s *Session) searchBusyBoxVM(p *DockerPlace) (vmSearch, error) {
 	return search, nil
 }
 
-func (s *Session) keepBusyBoxParts(p *DockerPlace, parts []part, running []string) {
+func (s *Session) keepBusyBoxParts(p *DockerPlace, parts []bundle.Part, running []string) {
 	keep := func(command string, result transport.Result) {
 		s.keepPart(p.Entry, command, []string{p.Vmid()}, result)
 	}
 	for _, part := range parts {
 		switch {
-		case part.command == dfCommand: // the mount table shows what is missing from it
-			keep(agentFilesystemsCommand, transport.Result{Stdout: busybox.DiskUsage(part.stdout)})
-		case !part.succeeded:
-		case part.command == inodesCommand:
-			result := transport.Result{Stdout: busybox.InodeUsage(part.stdout)}
+		case part.Command == dfCommand: // the mount table shows what is missing from it
+			keep(agentFilesystemsCommand, transport.Result{Stdout: busybox.DiskUsage(part.Stdout)})
+		case !part.Succeeded:
+		case part.Command == inodesCommand:
+			result := transport.Result{Stdout: busybox.InodeUsage(part.Stdout)}
 			if result.Stdout == nil {
 				result.Exit = 1 // as GNU df does
 			}
 			keep(inodesCommand, result)
-		case part.command == dockerListCommand && listsAll(part.stdout, running):
-			keep(dockerListCommand, transport.Result{Stdout: part.stdout})
+		case part.Command == dockerListCommand && listsAll(part.Stdout, running):
+			keep(dockerListCommand, transport.Result{Stdout: part.Stdout})
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/reply"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -60,7 +61,7 @@ func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
 		case err == nil && troubleOfReply(out, err) == parse.OtherTrouble:
 			s.pauseBundle(p) // only the survey itself tells whether the VM cannot be read
 		default:
-			parts, _, _ := splitBundle(inner.Stdout)
+			parts, _, _ := bundle.Split(inner.Stdout)
 			s.pauseIfFruitless(p, parts, ids)
 			out.Form = survey
 			return out, err
@@ -69,20 +70,14 @@ func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
 	return s.sendToVM(e, p, survey, vmid)
 }
 
-// chainedParts returns the parts of a bundle that has no search of its own.
-func chainedParts(out []byte) []part {
-	parts, _, _ := splitBundle(slices.Concat(out, heading("rest")))
-	return parts
-}
-
 // pauseIfFruitless stops using a bundle whose parts failed although the containers were the expected ones,
 // as on a slow machine. The first part is the list.
-func (s *Session) pauseIfFruitless(p *Place, parts []part, expected []string) {
-	if len(parts) == 0 || !parts[0].succeeded {
+func (s *Session) pauseIfFruitless(p *Place, parts []bundle.Part, expected []string) {
+	if len(parts) == 0 || !parts[0].Succeeded {
 		return
 	}
-	listed, _, _ := parse.DockerPs(parts[0].stdout) // what cannot be parsed is not listed
-	isInspected := slices.ContainsFunc(parts, func(one part) bool { return one.command == p.Type+"-docker-inspect" && one.succeeded })
+	listed, _, _ := parse.DockerPs(parts[0].Stdout) // what cannot be parsed is not listed
+	isInspected := slices.ContainsFunc(parts, func(one bundle.Part) bool { return one.Command == p.Type+"-docker-inspect" && one.Succeeded })
 	if !isInspected && slices.Equal(containerIDs(listed), expected) {
 		s.pauseBundle(p)
 	}
@@ -94,19 +89,19 @@ func containerIDs(listed []parse.Container) []string {
 }
 
 // keepDockerParts takes the IDs from the details themselves, which may come from another call's bundle.
-func (s *Session) keepDockerParts(p *DockerPlace, parts []part) {
+func (s *Session) keepDockerParts(p *DockerPlace, parts []bundle.Part) {
 	for _, part := range parts {
 		values := []string{p.Vmid()}
 		switch {
-		case !part.succeeded:
+		case !part.Succeeded:
 			continue
-		case part.command == p.Place.Type+"-docker-overview":
+		case part.Command == p.Place.Type+"-docker-overview":
 			values = append(values, networkList...)
-		case part.command == p.Place.Type+"-docker-inspect":
-			details, _, _ := parse.DockerInspect(part.stdout) // an ID that is missing matches no list
+		case part.Command == p.Place.Type+"-docker-inspect":
+			details, _, _ := parse.DockerInspect(part.Stdout) // an ID that is missing matches no list
 			values = append(values, show.Each(details, func(d parse.ContainerDetail) string { return d.ID })...)
 		}
-		s.keepPart(p.Entry, part.command, values, transport.Result{Stdout: part.stdout})
+		s.keepPart(p.Entry, part.Command, values, transport.Result{Stdout: part.Stdout})
 	}
 }
 
@@ -120,12 +115,12 @@ func (s *Session) ExpectSettings(p *DockerPlace, ids []string) {
 	values := slices.Concat(vmid, ids)
 	_, _ = cached(s, questionOf(p.Entry, "bundle "+settingsBundle, values), func() (struct{}, error) {
 		out, err := s.unwrapAgentReply(p, settingsBundle, values)
-		for _, part := range show.Only(chainedParts(out.Stdout), func(one part) bool { return one.succeeded }) {
+		for _, part := range show.Only(bundle.Chained(out.Stdout), func(one bundle.Part) bool { return one.Succeeded }) {
 			asked := slices.Concat(vmid, []string{"container"}, ids)
-			if part.command == "qemu-docker-overview" {
+			if part.Command == "qemu-docker-overview" {
 				asked = slices.Concat(vmid, daemonInfo)
 			}
-			s.keepPart(p.Entry, part.command, asked, transport.Result{Stdout: part.stdout})
+			s.keepPart(p.Entry, part.Command, asked, transport.Result{Stdout: part.Stdout})
 		}
 		return struct{}{}, err
 	})

@@ -17,14 +17,11 @@ func (s *Session) permits(command string) bool {
 }
 
 // exclude notes a command that the profile or a gate did not allow.
-func (s *Session) exclude(node string, err *Error) {
-	switch err.Command {
-	case vmSurveyBundle: // it only saves a round, and its parts are sent instead
-	case "vmid-rules": // it shows no address or port, and its reader says what is unknown without it
-	case "lxc-unit-links": // the search for a name asks for it in passing; it shows no address or port
+func (s *Session) exclude(node string, form allowlist.Form, err *Error) {
+	if !form.Is(allowlist.Dispensable) {
 		s.Miss(node, err)
-	default:
-		s.Miss(node, err)
+	}
+	if !form.Is(allowlist.ShowsNoClaims) {
 		s.root().excluded.Store(err.Command, err)
 	}
 }

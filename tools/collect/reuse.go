@@ -125,15 +125,7 @@ func (s *Session) reusedAge() *int64 {
 }
 
 func isShareable(form allowlist.Form) bool {
-	switch form.ID {
-	case "qemu-services", "qemu-sockets", overviewCommand: // a call repeats these to see what has changed
-		return false
-	case "lxc-ping", "lxc-neighbours": // a probe must be this call's own
-		return false
-	case "qemu-cloudflared-state", "lxc-cloudflared-state": // they can search a log
-		return false
-	}
-	return form.Costly() && !form.ReadsLogs()
+	return form.Costly() && !form.ReadsLogs() && !form.Is(allowlist.NeverShared)
 }
 
 // reuseOrSend calls send unless another request has brought a reply that this call may use, or is about to.
@@ -206,11 +198,10 @@ func (s *Session) takesEarlier(q question, r *sharedReply) bool {
 
 // describesContainers reports whether a reply is about the containers or proxies of a VM.
 func describesContainers(out Output) bool {
-	id := out.Form.ID
-	if id == surveyCommand || id == busyBoxSurveyCommand {
-		return bytes.Contains(out.Stdout, []byte(dockerListCommand)) || bytes.Contains(out.Stdout, []byte("(rootlesskit)"))
+	if out.Form.Is(allowlist.Survey) {
+		return bytes.Contains(out.Stdout, []byte("qemu-docker-ps")) || bytes.Contains(out.Stdout, []byte("(rootlesskit)"))
 	}
-	return id == checkupCommand || strings.Contains(id, "docker") || strings.Contains(id, "pod") || strings.Contains(id, "proxy")
+	return out.Form.Is(allowlist.DescribesContainers)
 }
 
 // confirmRuntime refuses a query of a VM's container runtime that only an earlier call has seen to

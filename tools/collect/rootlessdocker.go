@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/show"
 )
@@ -72,45 +73,44 @@ func (p *DockerPlace) rootlessIDs() []string {
 
 // runRootless gives for a user's daemon what a command such as docker-ps gives for root's.
 func (s *Session) runRootless(p *DockerPlace, command string, values []string) (Output, error) {
-	bundle := "rootless-docker-containers"
+	id := "rootless-docker-containers"
 	switch command {
 	case "docker-ps":
 		values = p.rootlessIDs()
 	case "docker-inspect":
 		values = slices.Sorted(slices.Values(values))
 	case "docker-image-inspect":
-		bundle = "rootless-docker-image-inspect"
+		id = "rootless-docker-image-inspect"
 	case "docker-overview":
-		bundle, values = "rootless-docker-settings", slices.Concat(values, []string{"network", noObject})
+		id, values = "rootless-docker-settings", slices.Concat(values, []string{"network", noObject})
 	case "docker-settings-inspect":
-		bundle, values = "rootless-docker-settings", slices.Concat([]string{"network", "ls"}, values)
+		id, values = "rootless-docker-settings", slices.Concat([]string{"network", "ls"}, values)
 	default:
 		return Output{}, NotInspectable(p.Place.Subject(""), "this is not read from rootless Docker")
 	}
-	out, err := s.runRootlessBundle(p, bundle, values)
+	out, err := s.runRootlessBundle(p, id, values)
 	if err == nil {
 		out, err = withoutUserName(out)
 	}
 	if err != nil {
 		return Output{}, err
 	}
-	parts, _, _ := splitBundle(slices.Concat(out.Stdout, heading("rest")))
-	wanted := model.Find(parts, func(p part) bool { return p.command == "qemu-"+command })
+	wanted := model.Find(bundle.Chained(out.Stdout), func(p bundle.Part) bool { return p.Command == "qemu-"+command })
 	switch {
 	case wanted == nil:
-	case wanted.succeeded:
-		out.Stdout, out.Stderr, out.Exit = wanted.stdout, nil, 0
+	case wanted.Succeeded:
+		out.Stdout, out.Stderr, out.Exit = wanted.Stdout, nil, 0
 		return out, nil
 	case out.Exit == 0 && strings.HasSuffix(command, "-inspect"): // an object may have been removed
-		out.Stdout, out.Exit = wanted.stdout, 1
+		out.Stdout, out.Exit = wanted.Stdout, 1
 		return out, nil
 	}
 	// The daemon's own words decide nothing: they could imitate those of pct, sudo or the gate.
 	return Output{}, errInvalidAnswer
 }
 
-func (s *Session) runRootlessBundle(p *DockerPlace, bundle string, values []string) (Output, error) {
-	out, err := s.runOnce(p, bundle, slices.Concat([]string{p.Place.UID}, values))
+func (s *Session) runRootlessBundle(p *DockerPlace, id string, values []string) (Output, error) {
+	out, err := s.runOnce(p, id, slices.Concat([]string{p.Place.UID}, values))
 	if err != nil && AsError(err).Code == show.PermissionDenied && cmp.Or(p.fallback, p).Guest == nil {
 		err = NotInspectable("", "sudo does not run its command").WithHint("allow /usr/bin/env in the sudoers rule and run `pvelens doctor`, or use the gate")
 	}

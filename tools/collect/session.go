@@ -224,7 +224,7 @@ func (s *Session) deliver(ctx context.Context, e *Entry, host *transport.Host, c
 	send := func() (transport.Result, error) {
 		result, err := run()
 		result.Stdout = reducedOutput(c, result.Stdout)
-		if s.Via != nil && (c.ID() == surveyCommand || c.ID() == busyBoxSurveyCommand) {
+		if s.Via != nil && checked.Is(allowlist.Survey) {
 			result.Stdout = withoutParts(result.Stdout)
 		}
 		return result, err
@@ -243,7 +243,7 @@ func (s *Session) deliver(ctx context.Context, e *Entry, host *transport.Host, c
 		return Output{Form: checked}, logsRefusedByGate(e, c)
 	}
 	if excluded := notAllowed(e.Name(), checked, r, err); excluded != nil {
-		s.exclude(e.Name(), excluded)
+		s.exclude(e.Name(), checked, excluded)
 		return Output{Form: checked}, excluded
 	}
 	s.root().record(e, c, r)

@@ -5,9 +5,7 @@ import (
 	"cmp"
 	"context"
 	"regexp"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"pvelens/allowlist"
@@ -24,15 +22,6 @@ type vmLogin struct {
 }
 
 var (
-	// wholeWithoutRoot lists the commands that either print for any user what they print for root, or
-	// show that they could not. The others skip in silence what they may not read.
-	wholeWithoutRoot = []string{
-		dockerListCommand, "qemu-docker-inspect", "qemu-docker-health", "qemu-docker-logs", "qemu-docker-logs-tail",
-		servicesCommand, tablesCommand, dfCommand, inodesCommand, "qemu-route-rules", "qemu-docker-image-inspect", "qemu-docker-env-files",
-		"qemu-docker-groups", "qemu-docker-objects",
-	}
-	// partialWithoutRoot lists those that are still of use if the VM has no agent.
-	partialWithoutRoot = []string{surveyCommand, busyBoxSurveyCommand, processesCommand, overviewCommand, containerSocketsCommand}
 	// accessDenied also matches the complaint about a process that hidepid hides.
 	accessDenied = regexp.MustCompile(`(?i)permission denied|not permitted|/proc/1/`)
 
@@ -180,10 +169,10 @@ func (l *vmLogin) answer(c allowlist.Command) (transport.Result, error) {
 
 // runWhole is run, but returns errNeedsRoot instead of less than root would get.
 func (l *vmLogin) runWhole(c allowlist.Command) (transport.Result, error) {
-	if l.isRoot() || strings.HasPrefix(c.ID(), "qemu-compose-") { // their parser takes what is denied for unknown
+	if l.isRoot() || c.Form().Is(allowlist.MarksDenied) {
 		return l.run(c)
 	}
-	if !slices.Contains(wholeWithoutRoot, c.ID()) {
+	if !c.Form().Is(allowlist.WholeWithoutRoot) {
 		return transport.Result{}, errNeedsRoot
 	}
 	result, err := l.run(c)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/tools/show"
 )
 
@@ -121,11 +122,11 @@ func (s *Session) readPastAgentRequests(p *DockerPlace, first logOutput) logOutp
 // splitContainerOutput turns the output of qemu-docker-logs-tail into that of qemu-docker-logs. A log
 // can hold anything, so no heading is looked for in it.
 func splitContainerOutput(out logOutput) logOutput {
-	head, log, _ := bytes.Cut(out.Stdout, heading("qemu-docker-logs"))
-	if parts, _, _ := splitBundle(head); len(parts) == 1 {
-		out.health = parts[0].stdout
+	head, log, _ := bytes.Cut(out.Stdout, bundle.Heading("qemu-docker-logs"))
+	if parts, _, _ := bundle.Split(head); len(parts) == 1 {
+		out.health = parts[0].Stdout
 	}
-	log, succeeded := bytes.CutSuffix(log, heading("ok"))
+	log, succeeded := bytes.CutSuffix(log, bundle.Heading("ok"))
 	if !succeeded && out.Exit == 0 {
 		out.Exit = 1
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/show"
 )
@@ -95,7 +96,7 @@ var errRejected = errors.New("the VM rejected the options of GNU's tools")
 
 func (s *Session) searchGNUVM(p *DockerPlace) (vmSearch, error) {
 	out, err := s.runInVM(p, surveyCommand, []string{p.Vmid()})
-	parts, own, _ := splitBundle(out.Stdout)
+	parts, own, _ := bundle.Split(out.Stdout)
 	out.Stdout = own
 	if noteBusyBox(p, out) {
 		return vmSearch{}, errRejected

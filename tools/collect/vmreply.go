@@ -15,10 +15,7 @@ import (
 
 // This file gives what a VM has printed over SSH the format of its guest agent's replies.
 
-const (
-	servicesCommand = "qemu-services"
-	tablesCommand   = "qemu-kernel-tables"
-)
+const tablesCommand = "qemu-kernel-tables"
 
 // ownCgroup is that of the login. It would make the user's rootless containers pass for root's.
 var ownCgroup = regexp.MustCompile(`(?m)^/proc/self/cgroup:.*\n`)
@@ -37,7 +34,7 @@ func asGuestExec(c allowlist.Command, vmid int, inner transport.Result) transpor
 	case wasEnded && c.InVM(vmid)[0] != "timeout" && !asksRootlessDocker(c.Form()):
 		outer.Stdout = []byte(`{"exited":0}`)
 		return outer
-	case c.ID() == servicesCommand, c.ID() == overviewCommand:
+	case c.Form().Is(allowlist.ShowsOwnCgroup):
 		inner.Stdout = ownCgroup.ReplaceAll(inner.Stdout, nil)
 	}
 	if inner.Exit == 0 || len(inner.Stdout) > 0 {

@@ -3,7 +3,6 @@ package collect
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync/atomic"
 
 	"pvelens/allowlist"
@@ -177,7 +176,7 @@ func (s *Session) fallBack(e *Entry, p *Place, c allowlist.Command, values []str
 			return out, err
 		}
 	}
-	if needsRoot && slices.Contains(partialWithoutRoot, c.ID()) {
+	if needsRoot && c.Form().Is(allowlist.PartialWithoutRoot) {
 		return s.readPartially(e, p, c)
 	}
 	return Output{Form: c.Form()}, sshFailure(p, sshErr)
