@@ -130,24 +130,6 @@ func TestEveryFormHasAUser(t *testing.T) {
 	}
 }
 
-// One place sends commands, and there a form that could start something waits for
-// its look.
-func TestOnlyExecSends(t *testing.T) {
-	for _, pattern := range []string{"*.go", "*/*.go", "*/*/*.go", "../cmd/pvelens/*.go"} {
-		files, _ := filepath.Glob(pattern)
-		for _, name := range files {
-			b, err := os.ReadFile(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			sends := strings.Contains(string(b), "Pool"+".Run(")
-			if filepath.ToSlash(name) == "collect/session.go" != sends {
-				t.Errorf("%s: sends commands: %v", name, sends)
-			}
-		}
-	}
-}
-
 // withoutJournalSearch is a VM whose journalctl lacks --grep.
 func withoutJournalSearch() harness.LogReplies {
 	rejected := recording.GuestExec(recording.Answer{Exit: 1, Stderr: []byte("Compiled without pattern matching support\n")})

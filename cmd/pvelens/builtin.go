@@ -77,7 +77,7 @@ func (a *app) builtInBackend(name string) *collect.Backend {
 		DHCPRanges:     []profiles.DHCPRange{{Pool: profiles.AddressRange{First: netip.MustParseAddr("192.168.1.100"), Last: netip.MustParseAddr("192.168.1.199")}}},
 		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
 	}, transport.MemoryAudit(), nil)
-	a.onExit(func() { _ = b.Pool.Close() })
+	a.onExit(func() { _ = b.Connections.Close() })
 	b.Source, b.History = "demo", a.historyPath(folder)
 	b.Registries, b.Profile.Registries = fixtures.DemoRegistries(), true
 	if name == demoName {

@@ -162,7 +162,7 @@ func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*collect.Bac
 	a.onExit(func() { _ = pool.Close() })
 	resolver := profiles.NewResolver(env)
 	return &collect.Backend{
-		Profile: p, Pool: pool, Now: time.Now, History: a.historyPath(p.Name),
+		Profile: p, Connections: collect.ConnectionsOf(pool), Now: time.Now, History: a.historyPath(p.Name),
 		Host: func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error) {
 			return resolveHost(ctx, resolver, p, destination, role)
 		},

@@ -59,13 +59,13 @@ func (o *vmOwner) open(a *app, p *profiles.Profile) (*collect.Backend, error) {
 		return nil, err
 	}
 	b.Now, b.History, p.Probe = func() time.Time { return cluster.Clock }, "", false
-	b.Pool = transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
+	b.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
 		if h.VMID != 0 {
 			return o.answer(h, c)
 		}
 		reply, _ := nodes[h.Target.Name].Answer(c)
 		return transport.Result{Stdout: reply.Stdout, Stderr: reply.Stderr, Exit: reply.Exit, HostKey: h.Target.Name}, nil
-	}})
+	}}))
 	return b, nil
 }
 

@@ -146,7 +146,7 @@ func TestLogAccessCanBeWithdrawnFromARunningServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer opened.Pool.Close()
+	defer opened.Connections.Close()
 	in.simulateWith(plantedLogs(new(atomic.Int64))).backends["lab"].Reload = opened.Reload
 	token := in.run("token", "trusted", "read", "logs")
 	in.serve()

@@ -41,7 +41,7 @@ func TestProbingCanBeWithdrawnFromARunningServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer opened.Pool.Close()
+	defer opened.Connections.Close()
 	sc := fixtures.HomelabOnline()
 	sc.Probes = demoProbes
 	in.simulateWith(sc, fixtures.Options{}).backends["lab"].Reload = opened.Reload

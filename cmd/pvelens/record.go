@@ -356,7 +356,7 @@ func (a *app) replayBackend() (*collect.Backend, error) {
 		}
 	}
 	b := replay.Backend(sc, p, transport.MemoryAudit(), nil)
-	a.onExit(func() { _ = b.Pool.Close() })
+	a.onExit(func() { _ = b.Connections.Close() })
 	return b, nil
 }
 

@@ -66,7 +66,7 @@ func (l *replayedLab) pvelens(t *testing.T, state string, args ...string) string
 	profile.Nodes = nil // the backend adds them
 	audit := transport.MemoryAudit()
 	b := replay.Backend(cluster, profile, audit, nil)
-	defer b.Pool.Close()
+	defer b.Connections.Close()
 	b.Source, b.Now, b.History, b.Probes = "", time.Now, a.historyPath(profile.Name), l.probes()
 	a.backends = map[string]*collect.Backend{profile.Name: b}
 

@@ -96,7 +96,7 @@ func (al *alerter) deliver(ctx context.Context, f *collect.Fleet, look, state *h
 		if len(news) > 0 {
 			o.hold(notify.Compose(news, f.Profile.Share))
 		}
-		unsaved = cmp.Or(unsaved, tell(o.target, func([]history.Piece) error { return nil }), f.Pool.Tells(f.Profile.Name, o.target.Kind))
+		unsaved = cmp.Or(unsaved, tell(o.target, func([]history.Piece) error { return nil }), f.Connections.Tells(f.Profile.Name, o.target.Kind))
 	}
 	al.unsaved = show.Either(unsaved != nil, state, nil)
 	undelivered, _ = deliver(ctx, f, outboxes, onlyBacklog)

@@ -92,7 +92,7 @@ func (al *alerter) startMonitor(ctx context.Context, env *collect.Env, probeEver
 			return nil, err
 		}
 		if own != nil {
-			_ = own.Pool.Close() // it fails in no way that matters
+			_ = own.Connections.Close() // it fails in no way that matters
 		}
 		own = backend
 		return &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }, Version: env.Version, Tools: env.Tools, Uncut: env.Uncut}, nil

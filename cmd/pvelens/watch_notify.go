@@ -48,7 +48,7 @@ func receivesAlerts(t notify.Target) bool { return !isHeartbeat(t) }
 
 // send records a notification in the audit log and then delivers it.
 func send(ctx context.Context, f *collect.Fleet, t notify.Target, m notify.Message) error {
-	if err := f.Pool.Tells(f.Profile.Name, t.Kind); err != nil {
+	if err := f.Connections.Tells(f.Profile.Name, t.Kind); err != nil {
 		return err
 	}
 	return t.Send(ctx, m)
@@ -85,7 +85,7 @@ func deliver(ctx context.Context, f *collect.Fleet, outboxes []*outbox, tell tel
 // the profile could not be opened.
 func sendUnrecorded(ctx context.Context, f *collect.Fleet, t notify.Target, m notify.Message) error {
 	if f != nil {
-		_ = f.Pool.Tells(f.Profile.Name, t.Kind)
+		_ = f.Connections.Tells(f.Profile.Name, t.Kind)
 	}
 	return t.Send(ctx, m)
 }

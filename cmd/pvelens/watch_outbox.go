@@ -127,7 +127,7 @@ func (o *outbox) catchUp(ctx context.Context) error {
 // send needs busy. It calls detach once it has read the history, and before it uses the network.
 func (o *outbox) send(ctx context.Context, f *collect.Fleet, tell teller, detach func()) error {
 	err := tell(o.target, func(news []history.Piece) error {
-		if err := f.Pool.Tells(f.Profile.Name, o.target.Kind); err != nil {
+		if err := f.Connections.Tells(f.Profile.Name, o.target.Kind); err != nil {
 			return err
 		}
 		message := notify.Compose(news, f.Profile.Share)

@@ -102,10 +102,6 @@ func guestPrefixes(inv *Inventory) (all []netip.Prefix) {
 	return all
 }
 
-// StartsWithin is for how many seconds a VM may still be starting: its system does not
-// answer on the network yet.
-const StartsWithin = 300
-
 // StoppedText names guests that do not run, or not yet, with their devices, a line a
 // guest; many are named by their numbers alone.
 func StoppedText(nics []*DynamicNIC) []string {
@@ -181,7 +177,7 @@ func (s *Session) Observed(p *Place) ([]parse.GuestInterface, error) {
 		if _, reason := p.Unreadable(); reason != "" {
 			return nil, Errorf(show.Unsupported, "%s", reason)
 		}
-		said, trouble, err := s.askVM(e, p, form, p.Node, fmt.Sprint(p.VMID))
+		said, trouble, err := p.Routes(s).Ask(e, form, p.Node, fmt.Sprint(p.VMID))
 		if err != nil {
 			return nil, err
 		}
@@ -260,6 +256,9 @@ type Sightings struct {
 	mu   sync.Mutex
 	seen map[netip.Addr]sighting
 }
+
+// SightingsOf returns those of a profile.
+func SightingsOf(f *Fleet) *Sightings { return Kept[Sightings](&f.Memory) }
 
 type sighting struct {
 	at time.Time

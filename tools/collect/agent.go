@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"strconv"
 	"sync/atomic"
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/reply"
 	"pvelens/tools/show"
@@ -23,12 +23,10 @@ const (
 
 // An agent is what this process knows of a VM's agent.
 type agent struct {
-	turns         chan struct{}
-	logTurns      chan struct{}
-	busyBox       atomic.Bool // it has rejected the options of GNU's tools
-	noProcessList atomic.Bool // the VM lacks GNU grep or /proc
-	responded     atomic.Bool // it has answered a request
-	backoff       agentBackoff
+	turns     chan struct{}
+	logTurns  chan struct{}
+	responded atomic.Bool // it has answered a request
+	backoff   agentBackoff
 }
 
 func (e *Entry) agent(vmid int) *agent {
@@ -45,25 +43,6 @@ func (e *Entry) agent(vmid int) *agent {
 	return a
 }
 
-// askVM sends a command to a VM that may be asked, and says what trouble its agent had.
-func (s *Session) askVM(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
-	q, form := questionOf(e, id, values), allowlist.ByID(id)
-	out, err := s.reuseOrSend(q, form, func() (Output, error) {
-		if err := s.confirmRuntime(e, p, form); err != nil {
-			return Output{}, err
-		}
-		if id == surveyCommand {
-			return s.sendSurvey(e, p)
-		}
-		return s.sendToVM(e, p, form, values)
-	})
-	if out.routeNote != nil {
-		s.root().Note("", out.routeNote)
-	}
-	s.gradeOutput(q, out, err)
-	return out, troubleOfReply(out, err), err
-}
-
 func troubleOfReply(out Output, err error) parse.Trouble {
 	switch {
 	case err == nil:
@@ -74,12 +53,13 @@ func troubleOfReply(out Output, err error) parse.Trouble {
 	return parse.OtherTrouble
 }
 
-func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
-	if silence, isInForce := s.silenceInForce(e, p); isInForce {
-		s.noteAge(silence.AskedAt)
+func (v *VMRoutes) sendToAgent(e *Entry, c admitted) (Output, error) {
+	form := c.Form()
+	if silence, isInForce := v.silenceInForce(e); isInForce {
+		v.s.Reuse().NoteAge(silence.AskedAt)
 		return silence.reply(form), nil
 	}
-	a := e.agent(p.VMID)
+	a := e.agent(v.vm.VMID)
 	queues := []chan struct{}{a.turns}
 	if form.ReadsLogs() {
 		queues = []chan struct{}{a.logTurns, a.turns}
@@ -88,34 +68,34 @@ func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []
 		select {
 		case queue <- struct{}{}:
 			defer func() { <-queue }()
-		case <-s.Ctx.Done():
-			return Output{}, context.Cause(s.Ctx)
+		case <-v.s.Ctx.Done():
+			return Output{}, context.Cause(v.s.Ctx)
 		}
 	}
 	if wait := a.backoff.remaining(); wait > 0 {
-		err := Errorf(show.Timeout, "the guest agent of VM %d timed out; pvelens waits up to %s before contacting it again", p.VMID, plainSeconds(longBackoff)).
+		err := Errorf(show.Timeout, "the guest agent of VM %d timed out; pvelens waits up to %s before contacting it again", v.vm.VMID, plainSeconds(longBackoff)).
 			WithHint("try again in %d s", int(wait/time.Second)+1)
 		err.Node = e.Name()
 		return Output{}, err
 	}
-	isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin
-	request := agentRequest{command: commandKey(form.ID, values), call: s.callNumber(), isImpatient: s.root().WantsFresh || isBooting}
+	isBooting := v.vm.isBooting()
+	request := agentRequest{command: commandKey(form.ID, c.values), call: v.s.Reuse().CallNumber(), isImpatient: v.s.root().WantsFresh || isBooting}
 	// A recording must hold the reply to every command.
-	if failure, found := a.backoff.recentFailure(request); found && s.Via == nil {
+	if failure, found := a.backoff.recentFailure(request); found && v.s.Via == nil {
 		if failure.call != request.call {
-			s.noteAge(failure.at)
+			v.s.Reuse().NoteAge(failure.at)
 		}
 		failure.out.Form = form
 		return failure.out, nil
 	}
 
 	sentAt := time.Now()
-	out, err := s.sendCommand(s.Ctx, e, form, values)
-	hasWorked := a.responded.Load() || s.agentSeenBefore(p)
+	out, err := v.s.sendToHost(v.s.Ctx, e, c)
+	hasWorked := a.responded.Load() || v.AgentSeenBefore()
 	isSilent := troubleOfReply(out, err) == parse.AgentSilent
 	// An agent that is busy with another client misses a ping, just as a dead one does.
 	if isSilent && hasWorked && !isBooting && !a.backoff.wasSilent() || err == nil && reply.IsInterrupted(out.Stderr) {
-		out, err = s.sendCommand(s.Ctx, e, form, values)
+		out, err = v.s.sendToHost(v.s.Ctx, e, c)
 	}
 
 	switch trouble := troubleOfReply(out, err); {
@@ -125,11 +105,11 @@ func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []
 	case trouble == parse.NoTrouble:
 		a.responded.Store(true)
 		a.backoff.noteAnswer(request)
-		s.forgetSilence(p)
+		v.forgetSilence()
 	case trouble == parse.AgentSilent:
 		a.backoff.noteSilence(request, out, hasWorked)
-		s.rememberSilence(p, out)
-	case trouble == parse.AgentTimedOut && (s.Ctx.Err() == nil || time.Since(sentAt) >= agentPatience):
+		v.rememberSilence(out)
+	case trouble == parse.AgentTimedOut && (v.s.Ctx.Err() == nil || time.Since(sentAt) >= agentPatience):
 		a.backoff.noteTimeout()
 	}
 	return out, err
@@ -146,16 +126,16 @@ func isStillRunning(out Output) bool {
 
 func plainSeconds(d time.Duration) string { return show.Seconds(show.Ptr(int64(d.Seconds()))) }
 
-// AgentAllowed says why the agent of a running VM must not be asked, or "":
-// it is off, or the VM is locked.
-func AgentAllowed(cfg *parse.GuestConfig) (status, reason string) {
-	switch {
-	case cfg == nil:
-		return model.PlaceUnknown, "its configuration could not be read"
-	case cfg.Current.Lock != "":
-		return model.PlaceLocked, "the VM is locked (" + show.ID(cfg.Current.Lock) + "); its guest agent is not queried while it is locked"
-	case !cfg.Current.AgentEnabled():
-		return model.PlaceAgentOff, "the guest agent is not enabled"
-	}
-	return "", ""
+// AgentTrouble asks the guest agent itself whether it works, once in a call.
+func (v *VMRoutes) AgentTrouble(e *Entry) parse.Trouble {
+	type key struct{ subject string }
+	trouble, _ := cached(v.s, key{v.vm.Subject()}, func() (parse.Trouble, error) {
+		r := request{e, v, allowlist.ByID(agentFilesystemsCommand), []string{v.vm.Node, strconv.Itoa(v.vm.VMID)}}
+		c, err := v.s.admit(v.s.asked(v.s.Ctx, e), r)
+		if err != nil {
+			return troubleOfReply(Output{}, err), nil
+		}
+		return troubleOfReply(v.sendToAgent(e, c)), nil
+	})
+	return trouble
 }

@@ -52,64 +52,64 @@ func (q agentSilence) reply(form allowlist.Form) Output {
 }
 
 // silenceFile is "" if no history is kept, and for a recording, which must hold every reply.
-func (s *Session) silenceFile(p *Place) string {
-	marker := s.agentMarker(p)
-	if marker == "" || s.Source != "" || s.Via != nil {
+func (v *VMRoutes) silenceFile() string {
+	marker := v.agentMarker()
+	if marker == "" || v.s.Source != "" || v.s.Via != nil {
 		return ""
 	}
-	return filepath.Join(s.History, "silent-"+filepath.Base(marker)+".json")
+	return filepath.Join(v.s.History, "silent-"+filepath.Base(marker)+".json")
 }
 
 // storedSilence ignores what happened before the VM last finished booting.
-func (s *Session) storedSilence(p *Place) (silence agentSilence, found bool) {
-	if statefile.ReadJSON(s.silenceFile(p), statefile.LargestCache, &silence) != nil || p.UptimeS == nil {
+func (v *VMRoutes) storedSilence() (silence agentSilence, found bool) {
+	if statefile.ReadJSON(v.silenceFile(), statefile.LargestCache, &silence) != nil || v.vm.UptimeS == nil {
 		return agentSilence{}, false
 	}
 	age := time.Since(silence.AskedAt)
-	return silence, age >= 0 && age < time.Duration(*p.UptimeS-StartsWithin)*time.Second
+	return silence, age >= 0 && age < time.Duration(*v.vm.UptimeS-StartsWithin)*time.Second
 }
 
 // silenceInForce returns the silence that keeps this call from asking a VM's agent.
-func (s *Session) silenceInForce(e *Entry, p *Place) (agentSilence, bool) {
-	tool := s.root().Tool
+func (v *VMRoutes) silenceInForce(e *Entry) (agentSilence, bool) {
+	tool := v.s.root().Tool
 	if !slices.Contains(scanTools, tool) {
 		return agentSilence{}, false
 	}
-	silence, found := s.storedSilence(p)
-	return silence, found && time.Since(silence.AskedAt) < silence.pause(s.AgentWorked(e, p), tool == "watch" || tool == "report")
+	silence, found := v.storedSilence()
+	return silence, found && time.Since(silence.AskedAt) < silence.pause(v.AgentWorked(e), tool == "watch" || tool == "report")
 }
 
 // AgentWasJustSilent reports whether a list should not wait for a VM's agent again yet.
-func (s *Session) AgentWasJustSilent(p *Place) bool {
-	silence, found := s.storedSilence(p)
+func (v *VMRoutes) AgentWasJustSilent() bool {
+	silence, found := v.storedSilence()
 	return found && time.Since(silence.AskedAt) < listPause
 }
 
-// lastAsked is an addition to the message about a silent agent, if that rests on an earlier request.
-func (s *Session) lastAsked(e *Entry, p *Place) string {
-	silence, isInForce := s.silenceInForce(e, p)
+// LastAsked is an addition to the message about a silent agent, if that rests on an earlier request.
+func (v *VMRoutes) LastAsked(e *Entry) string {
+	silence, isInForce := v.silenceInForce(e)
 	if !isInForce || time.Since(silence.AskedAt) < time.Minute {
 		return ""
 	}
-	return fmt.Sprintf(" (last asked at %s; `pvelens why %d` asks again)", show.At(silence.AskedAt.Unix()), p.VMID)
+	return fmt.Sprintf(" (last asked at %s; `pvelens why %d` asks again)", show.At(silence.AskedAt.Unix()), v.vm.VMID)
 }
 
 // rememberSilence ignores errors, because the file is only a cache.
-func (s *Session) rememberSilence(p *Place, out Output) {
-	file := s.silenceFile(p)
-	if file == "" || os.MkdirAll(s.History, 0o700) != nil {
+func (v *VMRoutes) rememberSilence(out Output) {
+	file := v.silenceFile()
+	if file == "" || os.MkdirAll(v.s.History, 0o700) != nil {
 		return
 	}
 	now := time.Now()
 	silence := agentSilence{Since: now, AskedAt: now, Exit: out.Exit, Stderr: string(out.Stderr)}
-	if earlier, found := s.storedSilence(p); found {
+	if earlier, found := v.storedSilence(); found {
 		silence.Since = earlier.Since
 	}
 	_ = statefile.Replace(file, "", statefile.JSON(silence))
 }
 
-func (s *Session) forgetSilence(p *Place) {
-	if file := s.silenceFile(p); file != "" {
+func (v *VMRoutes) forgetSilence() {
+	if file := v.silenceFile(); file != "" {
 		_ = os.Remove(file) // there usually is none
 	}
 }

@@ -14,7 +14,7 @@ func (s *Session) InventoryIfAny(n Need) (*Inventory, error) {
 		return s.Inventory(n)
 	}
 	inv := &Inventory{}
-	s.root().last.Store(inv)
+	s.SetDirectory(inv)
 	return inv, nil
 }
 

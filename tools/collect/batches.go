@@ -52,10 +52,10 @@ func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T,
 		case err == nil, CauseOf(err).IsLimit():
 			return value, err
 		case !retry(err):
-			s.consultFailed(e, id)
+			s.Grades().ConsultFailed(e, id)
 			return value, err
 		case len(batch) == 1:
-			s.consultFailed(e, id)
+			s.Grades().ConsultFailed(e, id)
 			return value, blame(e, vmid, err)
 		}
 		first, second := halves(batch)

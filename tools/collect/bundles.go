@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"sync"
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
@@ -16,28 +17,46 @@ import (
 
 const checkupCommand = "qemu-checkup"
 
+// bundleState is what the bundles of a call have brought, and are to bring.
+type bundleState struct {
+	parts       sync.Map // the Output of each question
+	dockerUnits sync.Map // the vmKey of each VM in which a bundle could tell from systemd that Docker is active
+	checkups    sync.Map // the vmKey of each VM that was given to [Session.ExpectCheckup]
+}
+
+type vmKey struct {
+	e    *Entry
+	vmid string
+}
+
+func (s *Session) bundles() *bundleState { return Kept[bundleState](s.Cache()) }
+
 func (s *Session) keepPart(e *Entry, command string, values []string, result transport.Result) {
-	s.root().bundled.Store(questionOf(e, command, values), Output{Result: result, Form: allowlist.ByID(command), Root: true})
+	s.bundles().parts.Store(questionOf(e, command, values), Output{Result: result, Form: allowlist.ByID(command), Root: true})
 }
 
 // takePart returns a part only once, so that a command that is repeated gets a new reply.
 func (s *Session) takePart(e *Entry, command string, values []string) (Output, bool) {
-	kept, ok := s.root().bundled.LoadAndDelete(questionOf(e, command, values))
+	kept, ok := s.bundles().parts.LoadAndDelete(questionOf(e, command, values))
 	out, _ := kept.(Output)
 	return out, ok
 }
 
-// dockerUnitSeen records that a bundle could tell from systemd that Docker is active in a VM.
-type dockerUnitSeen struct {
-	e    *Entry
-	vmid string
+func (s *Session) noteDockerUnit(p *DockerPlace) {
+	s.bundles().dockerUnits.Store(vmKey{p.Entry, p.Vmid()}, true)
+}
+
+// hasDockerUnit reports whether a bundle of this call could tell from systemd that Docker is active in a VM.
+func (s *Session) hasDockerUnit(p *DockerPlace) bool {
+	_, isSeen := s.bundles().dockerUnits.Load(vmKey{p.Entry, p.Vmid()})
+	return isSeen
 }
 
 // keepSurveyParts drops a list of containers that lacks a running one, which has started since.
 func (s *Session) keepSurveyParts(p *DockerPlace, parts []bundle.Part, running []string) {
 	for _, part := range parts {
 		if part.Command == dockerListCommand {
-			s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true)
+			s.noteDockerUnit(p)
 		}
 	}
 	s.keepDockerParts(p, slices.DeleteFunc(parts, func(one bundle.Part) bool { return one.Command == dockerListCommand && !listsAll(one.Stdout, running) }))
@@ -68,16 +87,11 @@ func withoutParts(stdout []byte) []byte {
 	})
 }
 
-type checkupWanted struct {
-	e    *Entry
-	vmid string
-}
-
 // ExpectCheckup says that the deep checks of a guest will run, and that its recent changes may be
 // read. In a VM, the first of those commands then reads for all.
 func (s *Session) ExpectCheckup(p *Place) {
 	if e, err := p.In.At(p.Node); err == nil && s.Via == nil {
-		s.root().bundled.Store(checkupWanted{e, strconv.Itoa(p.VMID)}, true)
+		s.bundles().checkups.Store(vmKey{e, strconv.Itoa(p.VMID)}, true)
 	}
 }
 
@@ -93,7 +107,7 @@ const changedFilesCommand = "qemu-changed-files"
 
 // awaitCheckup sends the bundle if it is expected and has the command as a part.
 func (s *Session) awaitCheckup(p *DockerPlace, command string) {
-	if _, wanted := s.root().bundled.Load(checkupWanted{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
+	if _, wanted := s.bundles().checkups.Load(vmKey{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
 		return
 	}
 	if command != changedFilesCommand && !slices.Contains(allowlist.ByID(checkupCommand).Argv, `\0`+command+`\n`) {

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"bytes"
+	"sync/atomic"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/bundle"
@@ -21,7 +22,7 @@ const (
 
 // usesBusyBox reports whether a VM has rejected the options of GNU's tools in this process.
 func usesBusyBox(e *Entry, p *Place) bool {
-	return p != nil && p.Type == "qemu" && e.agent(p.VMID).busyBox.Load()
+	return p != nil && p.Type == "qemu" && toolsOf(e, p).busyBox.Load()
 }
 
 // skipsGNUSearch is false while recording, because a replay recognises BusyBox by the rejection.
@@ -33,7 +34,7 @@ func (s *Session) skipsGNUSearch(p *DockerPlace) bool {
 func noteBusyBox(p *DockerPlace, out Output) bool {
 	rejected := busybox.Rejected(out.Stdout, out.Stderr)
 	if rejected {
-		p.Entry.agent(p.Guest.VMID).busyBox.Store(true)
+		toolsOf(p.Entry, p.Guest).busyBox.Store(true)
 	}
 	return rejected
 }
@@ -108,3 +109,11 @@ func (s *Session) busyBoxProxyFiles(e *Entry, p *Place, pids []string) (map[proc
 	}
 	return routes.ParseFragments(out.Stdout), nil
 }
+
+// vmTools is what this process has learned about the programs of a VM.
+type vmTools struct {
+	busyBox       atomic.Bool // it has rejected the options of GNU's tools
+	noProcessList atomic.Bool // the VM lacks GNU grep or /proc
+}
+
+func toolsOf(e *Entry, p *Place) *vmTools { return KeptFor[vmTools](&e.Memory, p.VMID) }

@@ -42,7 +42,7 @@ func (s *Session) containersFile(p *Place) string {
 	if s.Source != "" {
 		return ""
 	}
-	return s.guestFile("containers-%s.json", p)
+	return p.ForSession().HistoryFile(s.Backend, "containers-%s.json")
 }
 
 func (s *Session) storedContainers(p *Place) storedList { return readList(s.containersFile(p)) }

@@ -172,7 +172,7 @@ func (p *DockerPlace) mayAsk() error {
 	if status, reason := g.Unreadable(); g.Type != "lxc" && status != "" {
 		return verdict{status, show.Unsupported, reason, ""}
 	}
-	if runsWindows(g) {
+	if g.RunsWindows() {
 		return errWindows
 	}
 	return nil
@@ -183,7 +183,7 @@ func (p *DockerPlace) mayAsk() error {
 func (s *Session) notRunning(p *DockerPlace) error {
 	unsure := func(text, hint string) error { return verdict{model.PlaceUnknown, show.Unsupported, text, hint} }
 	switch {
-	case p.seen.Docker == parse.CannotTell && p.Place.Type == "qemu" && p.Entry.agent(p.Guest.VMID).noProcessList.Load():
+	case p.seen.Docker == parse.CannotTell && p.Place.Type == "qemu" && toolsOf(p.Entry, p.Guest).noProcessList.Load():
 		return errAppliance
 	case p.seen.Docker == parse.CannotTell:
 		return unsure("cannot determine whether a container runtime is running; "+noteNotQueried,

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"pvelens/allowlist"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/reply"
@@ -34,7 +33,7 @@ func (s *Session) ExpectContainers() { s.root().expectsContainers.Store(true) }
 
 // mayBundle is false for a recording, which holds each command by itself, and for a VM with its own SSH,
 // where a round costs little.
-func (s *Session) mayBundle(p *Place) bool { return s.Via == nil && !s.triesSSH(p) }
+func (s *Session) mayBundle(p *Place) bool { return s.Via == nil && !p.Routes(s).TriesSSH() }
 
 // expectedIDs returns the containers to inspect together with their list, or nil. The monitor mostly
 // wants only the list.
@@ -46,11 +45,21 @@ func (s *Session) expectedIDs(p *Place) []string {
 	return s.storedContainers(p).expected()
 }
 
-// sendSurvey sends the survey of a VM, if possible as the bundle. The reply counts as the survey's.
-func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
-	survey, vmid := allowlist.ByID(surveyCommand), []string{strconv.Itoa(p.VMID)}
-	if ids := s.expectedIDs(p); ids != nil {
-		out, err := s.sendToVM(e, p, allowlist.ByID(vmSurveyBundle), slices.Concat(vmid, ids))
+// askVM sends a command to a VM that may be asked, and its survey if possible as the bundle.
+func (s *Session) askVM(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
+	if id == surveyCommand {
+		return p.Routes(s).AskInBundle(e, s.surveyBundle(p), id, values...)
+	}
+	return p.Routes(s).Ask(e, id, values...)
+}
+
+// surveyBundle is nil if no containers are to be inspected with the survey.
+func (s *Session) surveyBundle(p *Place) *Bundle {
+	ids := s.expectedIDs(p)
+	if ids == nil {
+		return nil
+	}
+	accepts := func(out Output, err error) bool {
 		inner, _ := parse.QemuGuestExec(out.Stdout) // the caller reports a reply without output
 		switch {
 		case IsUnrecorded(err):
@@ -63,11 +72,11 @@ func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
 		default:
 			parts, _, _ := bundle.Split(inner.Stdout)
 			s.pauseIfFruitless(p, parts, ids)
-			out.Form = survey
-			return out, err
+			return true
 		}
+		return false
 	}
-	return s.sendToVM(e, p, survey, vmid)
+	return &Bundle{ID: vmSurveyBundle, Values: append([]string{strconv.Itoa(p.VMID)}, ids...), Accepts: accepts}
 }
 
 // pauseIfFruitless stops using a bundle whose parts failed although the containers were the expected ones,

@@ -105,6 +105,4 @@ func NewDockerPlace(g *Place) *DockerPlace {
 
 // Off reports whether nothing answers in a place because its guest is stopped, or its
 // node offline.
-func (p *DockerPlace) Off() bool {
-	return p.Guest != nil && (p.Guest.Status == model.Stopped || model.Offline(p.Guest.In.State, p.Guest.Node))
-}
+func (p *DockerPlace) Off() bool { return p.Guest != nil && p.Guest.ForSession().IsOff() }

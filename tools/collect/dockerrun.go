@@ -44,12 +44,9 @@ func runKey(p *DockerPlace, form string, values []string) question {
 func (s *Session) forgetRun(p *DockerPlace, command string) {
 	p = cmp.Or(p.fallback, p)
 	form, values := p.formOf(command, nil)
-	q := questionOf(p.Entry, form, values)
-	s.root().bundled.Delete(q)
-	p.Entry.mu.Lock()
-	delete(p.Entry.replies, q)
-	p.Entry.mu.Unlock()
-	s.root().once.Delete(runKey(p, form, values))
+	s.takePart(p.Entry, form, values)
+	s.Forget(questionOf(p.Entry, form, values))
+	s.Forget(runKey(p, form, values))
 }
 
 func (s *Session) runForm(p *DockerPlace, form string, values []string) (Output, error) {
@@ -89,9 +86,9 @@ func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output,
 		out, err = s.unwrapAgentReply(p, form, values)
 	}
 	if q := questionOf(p.Entry, form, values); err != nil {
-		s.gradeOutput(q, out, err)
+		s.Grades().RecordOutput(q, out, err)
 	} else { // the command's exit statuses describe qm, and not the program in the guest
-		s.grade(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
+		s.Grades().Record(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
 	}
 	return out, err
 }

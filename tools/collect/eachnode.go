@@ -53,7 +53,7 @@ func (s *Session) EntryOf(c *Cluster, node string) (e *Entry, why string) {
 	if err == nil {
 		return e, ""
 	}
-	if s.reportsTo != nil || !model.Offline(c.State, node) {
+	if s.IsInCheck() || !model.Offline(c.State, node) {
 		s.Miss(node, err)
 	}
 	return nil, AsError(err).Message
@@ -85,19 +85,22 @@ var errCallOver = errors.New("the call is over")
 
 // cachedValue is not generic, so that the binary has one copy of it instead of one for each parser.
 func (s *Session) cachedValue(key any, f func() (any, error)) (any, error) {
-	if s.root().answered.Load() {
+	if s.IsAnswered() {
 		panic(errCallOver) // its time has passed: who still works on it ends here
 	}
-	known, ok := s.root().once.Load(key)
+	known, ok := s.root().once.values.Load(key)
 	if !ok {
-		known, _ = s.root().once.LoadOrStore(key, OnceValues(f))
+		known, _ = s.root().once.values.LoadOrStore(key, OnceValues(f))
 	}
 	return known.(func() (any, error))()
 }
 
 // DropCache frees the replies and results that the call has cached. Call it only after the last
 // command, because a later read would be sent again.
-func (s *Session) DropCache() { s.root().once.Clear() }
+func (s *Session) DropCache() {
+	s.root().once.values.Clear()
+	s.root().sights.clear()
+}
 
 // OnceValues is that of sync, for what waits for nodes: who comes second waits on a
 // channel and not on a lock, during which the clock of a synctest stands still.
@@ -161,7 +164,7 @@ type parsed[T any] struct {
 
 func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, parserKey K, form string, parser func([]byte) (T, []parse.Note, error), values []string) (Heard[T], error) {
 	q := questionOf(e, form, values)
-	defer s.consult(q)
+	defer s.Grades().Consult(q)
 	result, err := cached(s, parsedKey[K, T]{q, parserKey}, func() (parsed[T], error) {
 		text, err := s.output(ctx, e, form, values)
 		if err != nil {
@@ -169,7 +172,7 @@ func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, pars
 		}
 		value, notes, err := parser(text)
 		if err != nil {
-			s.grade(q, reply.Failed)
+			s.Grades().Record(q, reply.Failed)
 			return parsed[T]{}, Unread(form, err)
 		}
 		return parsed[T]{value, notes}, nil

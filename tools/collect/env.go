@@ -21,8 +21,8 @@ import (
 // A Backend is what one profile needs from outside: who it asks, and how they
 // are reached. The demo cluster and a real one differ only in this.
 type Backend struct {
-	Profile *profiles.Profile
-	Pool    *transport.Pool
+	Profile     *profiles.Profile
+	Connections Connections
 	// Host resolves an SSH destination of the profile.
 	Host func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error)
 	// VMHost resolves the SSH destination of a VM. It is nil for a recording.
@@ -85,7 +85,7 @@ type Fleet struct {
 	*Backend
 	Nodes, Dockers []*Entry
 	BackupServers  []*Entry
-	Sightings      Sightings
+	Memory         Memory
 	Known          atomic.Pointer[map[string][]string] // each "guest" and "node" of the last inventory, for completions
 
 	routeStates sync.Map // see routeStateOf
@@ -99,18 +99,15 @@ type Entry struct {
 	VM *profiles.VM
 
 	known   atomic.Pointer[parse.Members] // what it last said of itself, or nil
-	served  atomic.Bool                   // it told its cluster's state last time
 	hostKey atomic.Value                  // the SHA-256 that it last showed
 	sudoAll atomic.Bool                   // files of www-data need sudo there too
 	Host    atomic.Pointer[transport.Host]
 
-	identity atomic.Pointer[hostIdentity] // of a Docker host
+	Memory Memory
 
 	mu      sync.Mutex
 	agents  map[int]*agent // by VMID
 	replies map[question]*sharedReply
-
-	storages sync.Map // a *storageMemory for each ID
 }
 
 // A place is where an entry is reached: behind two jump hosts one address is two
@@ -145,6 +142,12 @@ func (e *Entry) IsNamed(name string) bool {
 		return strings.EqualFold(own, name)
 	})
 }
+
+// Members returns what a node last said of itself, or nil.
+func (e *Entry) Members() *parse.Members { return e.known.Load() }
+
+// SetMembers records what a node has said of itself.
+func (e *Entry) SetMembers(who *parse.Members) { e.known.Store(who) }
 
 // Node is the PVE name that an entry gave itself, or "".
 func (e *Entry) Node() string {

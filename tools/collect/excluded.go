@@ -40,10 +40,9 @@ func (s *Session) Excluded() string {
 	for what := range s.root().excluded.Range {
 		all = append(all, what.(string))
 	}
-	if inv := s.Last(); inv != nil && !s.permitsOwnSSH() {
-		if slices.ContainsFunc(inv.VMsWithSSH(), func(p *Place) bool { return !p.HasAgent() && !NewDockerPlace(p).Off() }) {
-			all = show.AppendOnce(all, ownSSH)
-		}
+	needsOwnSSH := func(g Guest) bool { return g.SSH != nil && !g.HasAgent() && !g.IsOff() }
+	if !s.permitsOwnSSH() && slices.ContainsFunc(s.Directory().AllGuests(), needsOwnSSH) {
+		all = show.AppendOnce(all, ownSSH)
 	}
 	slices.Sort(all)
 	return show.If(all != nil, "what the access level excludes ("+strings.Join(all, ", ")+`); allow = "guests" includes it`)

@@ -36,7 +36,7 @@ type omittedKey question
 
 // omitted returns why containers are missing from a search that has been read, by VMID.
 func (s *Session) omitted(e *Entry, id string) map[int]error {
-	stored, _ := s.root().once.Load(omittedKey{e: e, form: id})
+	stored, _ := s.root().once.values.Load(omittedKey{e: e, form: id})
 	byVMID, _ := stored.(map[int]error)
 	return byVMID
 }
@@ -46,7 +46,7 @@ func (s *Session) omitted(e *Entry, id string) map[int]error {
 func (s *Session) Omitted(e *Entry, id string, vmid int) error {
 	err := s.omitted(e, id)[vmid]
 	if err != nil {
-		s.consultFailed(e, id)
+		s.Grades().ConsultFailed(e, id)
 	}
 	return err
 }
@@ -100,7 +100,7 @@ func (s *Session) searchInParts(ctx context.Context, e *Entry, out Output, failu
 			s.root().Note(e.Name(), errs[i])
 		}
 	}
-	s.root().once.LoadOrStore(omittedKey{e: e, form: id}, omitted)
+	s.root().once.values.LoadOrStore(omittedKey{e: e, form: id}, omitted)
 	const matched, noMatch = 0, 1
 	joined := slices.Concat(outputs...)
 	out.Result = transport.Result{Stdout: joined, Exit: show.Either(len(joined) > 0, matched, noMatch)}

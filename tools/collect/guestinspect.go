@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -22,11 +21,11 @@ import (
 func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
 	switch AgentTroubleOf(err) {
 	case parse.AgentSilent:
-		if s.AgentWorked(e, p) {
-			return Errorf(show.HostUnreachable, "%s: the guest agent has stopped responding%s", p.Who(), s.lastAsked(e, p)).
+		if p.Routes(s).AgentWorked(e) {
+			return Errorf(show.HostUnreachable, "%s: the guest agent has stopped responding%s", p.Who(), p.Routes(s).LastAsked(e)).
 				WithCause(show.CauseAgentSilent).About(p.Subject())
 		}
-		return NotInspectable(p.Subject(), "no guest agent is running"+s.lastAsked(e, p))
+		return NotInspectable(p.Subject(), "no guest agent is running"+p.Routes(s).LastAsked(e))
 	case parse.AgentOff, parse.AgentBlocked, parse.AgentUnsupported, parse.AgentFrozen:
 		return NotInspectable(p.Subject(), AsError(err).Message)
 	}
@@ -35,28 +34,9 @@ func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
 	}
 	wrapped := Wrapf(err, "%s", p.Who()).About(p.Subject())
 	if errors.As(err, new(automountError)) {
-		return automountError{wrapped}
+		return automountError{Reason: wrapped}
 	}
 	return wrapped
-}
-
-// AgentWorked reports whether a VM's guest agent is known to have responded before, so that
-// its silence is a fault. It is false while the VM is still booting.
-func (s *Session) AgentWorked(e *Entry, p *Place) bool {
-	if p.UptimeS != nil && *p.UptimeS < StartsWithin {
-		return false
-	}
-	if e.agent(p.VMID).responded.Load() || s.agentSeenBefore(p) {
-		return true
-	}
-	// Without the logs there is no evidence either way.
-	used, _ := Hear(s, e, "qemu-agent-log", parse.AgentsUsedByBackups)
-	return slices.Contains(used, p.VMID)
-}
-
-// runsWindows reports whether a VM's OS type is one of wxp, w2k*, wvista and win*.
-func runsWindows(p *Place) bool {
-	return p.Type == "qemu" && p.Config != nil && strings.HasPrefix(p.Config.Current.OSType, "w")
 }
 
 // VMFilesystems measures a VM's filesystems once per call. The trouble is that of its agent;
@@ -76,15 +56,14 @@ func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, pa
 	}
 	trouble := s.agentBesideSSH(e, p, s.Whole)
 	if trouble == parse.NoTrouble && p.HasAgent() {
-		s.rememberAgent(p)
-		s.forgetSilence(p) // over SSH, its process may be the only sign of it
+		p.Routes(s).RememberAgent()
 	}
 	return filesystems, trouble, nil
 }
 
 func (s *Session) agentFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
 	const command = agentFilesystemsCommand
-	out, trouble, err := s.askVM(e, p, command, p.Node, fmt.Sprint(p.VMID))
+	out, trouble, err := p.Routes(s).Ask(e, command, p.Node, fmt.Sprint(p.VMID))
 	switch {
 	case err != nil:
 		return nil, agentFailure{err, trouble}
@@ -302,7 +281,7 @@ func (s *Session) runInGuest(e *Entry, p *Place, noun, verb string, values ...st
 		return s.run(place, noun, verb, values...)
 	case reason != "":
 		return Output{}, NotInspectable(p.Subject(), reason)
-	case runsWindows(p):
+	case p.RunsWindows():
 		return Output{}, NotInspectable(p.Subject(), windowsOS)
 	}
 	// The runtime search has already shown whether guest-exec works.

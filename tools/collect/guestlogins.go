@@ -19,15 +19,15 @@ func (s *Session) LostRoute(p *Place) error {
 			return err
 		}
 	}
-	if !s.triesSSH(p) && !p.IsDockerHost() {
+	if !p.Routes(s).TriesSSH() && !p.IsDockerHost() {
 		return nil
 	}
 	_, readErr := s.guestRuntimes(p)
 	if readErr == nil || CauseOf(readErr).IsRefusal() { // which has an alert of its own
 		return nil
 	}
-	if s.triesSSH(p) {
-		switch _, err := s.logIn(p); {
+	if p.Routes(s).TriesSSH() {
+		switch _, err := p.Routes(s).LogIn(); {
 		case errors.Is(err, errOnlyHostCommands) && p.IsDockerHost():
 			return s.hostSudoFailure(p.mergedHosts()[0].Entry)
 		case err != nil && !CauseOf(err).IsLimit():

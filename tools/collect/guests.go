@@ -150,7 +150,7 @@ func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
 		jobs = append(jobs, func() { l.Agent, l.AgentState = s.agentDisks(e, p) })
 	}
 	Together(jobs...)
-	l.AgentWorked = l.AgentUnresponsive() && s.AgentWorked(e, p)
+	l.AgentWorked = l.AgentUnresponsive() && p.Routes(s).AgentWorked(e)
 	return l
 }
 

@@ -18,7 +18,7 @@ func (s *Session) Sensors(e *Entry) []parse.Sensor {
 		func() {
 			proc := Tell(s, e, "node-proc", parse.ParseNodeProc).Value
 			if proc != nil && passiveGPUKernel.MatchString(proc.Kernel) {
-				s.saw(e, "node-proc", "", "gpu")
+				s.NoteAwake(e, GPUs, "")
 				gpus = Told(s, e, "gpu-sensors", parse.GPUSensors, s.Tolerate).Value
 			}
 		},

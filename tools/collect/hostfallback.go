@@ -44,12 +44,12 @@ func (s *Session) hasRootRoute(guest *Place) bool {
 	if guest.route() == nil {
 		return false
 	}
-	if guest.route().dockerHost == nil {
+	if guest.route().DockerHost == nil {
 		return true // the owner has chosen its login in vms
 	}
-	host, err := s.HostOf(s.Ctx, guest.route().dockerHost)
-	if err == nil && host.Become == allowlist.Sudo && s.triesSSH(guest) {
-		_, err = s.logIn(guest)
+	host, err := s.HostOf(s.Ctx, guest.route().DockerHost)
+	if err == nil && host.Become == allowlist.Sudo && guest.Routes(s).TriesSSH() {
+		_, err = guest.Routes(s).LogIn()
 		return !errors.Is(err, errOnlyHostCommands)
 	}
 	return err == nil && (host.Target.User == "root" || host.Become == allowlist.Sudo)

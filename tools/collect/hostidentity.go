@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"pvelens/tools/history/statefile"
@@ -61,13 +62,17 @@ func (id *hostIdentity) guestIn(inv *Inventory) (guest *Place, isGone bool) {
 			continue
 		}
 		for _, p := range inv.Places(c) {
-			if p.VMID == id.VMID && (p.Config == nil || len(id.MACs) == 0 || (identity{macs: id.MACs}).matches(p)) {
+			if p.VMID == id.VMID && (p.Config == nil || len(id.MACs) == 0 || (identity{macs: id.MACs}).matches(p.ForSession())) {
 				return p, false
 			}
 		}
 		return nil, true
 	}
 	return nil, len(inv.Unplaced) == 0
+}
+
+func identityOf(e *Entry) *atomic.Pointer[hostIdentity] {
+	return Kept[atomic.Pointer[hostIdentity]](&e.Memory)
 }
 
 // identityFile is "" for a recording, which must hold the evidence itself.
@@ -81,13 +86,13 @@ func (s *Session) identityFile(e *Entry) string {
 
 // knownIdentity returns nil for a host that has never been asked.
 func (s *Session) knownIdentity(e *Entry) *hostIdentity {
-	if e.identity.Load() == nil {
+	if identityOf(e).Load() == nil {
 		stored := new(hostIdentity)
 		if statefile.ReadJSON(s.identityFile(e), statefile.LargestCache, stored) == nil {
-			e.identity.CompareAndSwap(nil, stored)
+			identityOf(e).CompareAndSwap(nil, stored)
 		}
 	}
-	return e.identity.Load()
+	return identityOf(e).Load()
 }
 
 // updateIdentity asks a host that is new, or whose guest is gone. With renews, it also checks an old answer.
@@ -108,7 +113,7 @@ func (s *Session) updateIdentity(inv *Inventory, e *Entry, renews bool) {
 	if s.Ctx.Err() != nil {
 		return
 	}
-	e.identity.Store(&next)
+	identityOf(e).Store(&next)
 	if file := s.identityFile(e); file != "" && os.MkdirAll(s.History, 0o700) == nil {
 		_ = statefile.Replace(file, "", statefile.JSON(next)) // the next process asks again
 	}
@@ -127,11 +132,11 @@ func (s *Session) identifyHost(inv *Inventory, e *Entry, last hostIdentity, pati
 		return last
 	}
 	known, _ := last.guestIn(inv)
-	claimed := show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), heard.Value.matches)
+	claimed := show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(p *Place) bool { return heard.Value.matches(p.ForSession()) })
 	running := show.Only(claimed, mayRun)
 	isKnown := func(p *Place) bool { return known != nil && p.Subject() == known.Subject() }
 	if slices.ContainsFunc(running, isKnown) && last.permitsRoute(known) {
-		if gotAgent := last.Evidence == noAgent && known.HasAgent() && s.agentSeenBefore(known); !gotAgent {
+		if gotAgent := last.Evidence == noAgent && known.HasAgent() && known.Routes(s).AgentSeenBefore(); !gotAgent {
 			return last // which spares a Perl start
 		}
 	}
@@ -142,7 +147,7 @@ func (s *Session) identifyHost(inv *Inventory, e *Entry, last hostIdentity, pati
 			return last
 		case evidence != hostUnread && evidence != otherContainers:
 			matches = append(matches, hostIdentity{
-				Cluster: p.In.Name, VMID: p.VMID, MACs: configuredMACs(p), Evidence: evidence, CheckedAt: s.Begun,
+				Cluster: p.In.Name, VMID: p.VMID, MACs: p.ForSession().MACs(), Evidence: evidence, CheckedAt: s.Begun,
 			})
 		}
 	}
@@ -198,7 +203,7 @@ func (s *Session) compareContainers(e *Entry, p *Place) comparison {
 
 func (s *Session) lacksAgent(p *DockerPlace, err error) bool {
 	status, _ := AgentAllowed(p.Guest.Config)
-	return p.Guest.Type == "qemu" && (status == model.PlaceAgentOff || s.isUselessAgent(p.Entry, p.Guest, AgentTroubleOf(err)))
+	return p.Guest.Type == "qemu" && (status == model.PlaceAgentOff || p.Guest.Routes(s).IsUselessAgent(p.Entry, AgentTroubleOf(err)))
 }
 
 // A containerRun tells a container from its copy in a cloned guest, which has the same ID.

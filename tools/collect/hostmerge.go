@@ -45,8 +45,8 @@ func (s *Session) mergeHosts(inv *Inventory, n Need) {
 		// A Docker host's gate runs no command of a VM.
 		hasGate := allowlist.Become(s.Profile.Become) == allowlist.ViaGate
 		if id.permitsRoute(guest) && !hasGate {
-			c.routeThrough(guest.VMID, e, s.LogsAllowed(e, nil) == nil)
-			guest.route().isReplayed = s.VMHost == nil
+			c.routeThrough(guest.VMID, e, s.Logs().AllowHost(e) == nil)
+			guest.route().IsReplayed = s.VMHost == nil
 		}
 	}
 }
@@ -98,4 +98,4 @@ func (inv *Inventory) guestAt(e *Entry) *Place {
 	return inv.mergedGuest(func(h *Entry) bool { return h == e })
 }
 
-func (s *Session) raisesAlerts() bool { return s.root().traced || s.root().WantsFresh }
+func (s *Session) raisesAlerts() bool { return s.Grades().IsTraced() || s.root().WantsFresh }

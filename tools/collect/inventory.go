@@ -51,9 +51,10 @@ type Cluster struct {
 	stateFailures map[string]error
 	poolOf        map[int]string    // by VMID
 	haOf          map[string]string // by service, such as ct:101
-	routes        map[int]*vmRoute  // by VMID
+	routes        map[int]*SSHRoute // by VMID
 	hosts         []mergedHost
-	filled        bool // what .rrd lacks was asked for
+	formerNames   []string // of its members, while they stood alone
+	filled        bool     // what .rrd lacks was asked for
 }
 
 // An inventory is every cluster of a profile, in the order of their names.
@@ -101,7 +102,7 @@ func (s *Session) Inventory(n Need) (*Inventory, error) {
 	s.findRoutes(inv)
 	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
 	s.remember(inv)
-	s.root().last.Store(inv)
+	s.SetDirectory(inv)
 	s.mergeHosts(inv, n)
 	return inv, nil
 }
@@ -125,10 +126,17 @@ func (s *Session) Home(cluster string, vmid int) (node, kind string) {
 }
 
 // Last is the last inventory of this call, or nil.
-func (s *Session) Last() *Inventory { return s.root().last.Load() }
+func (s *Session) Last() *Inventory {
+	inv, _ := s.Directory().(*Inventory)
+	return inv
+}
 
-// Recall makes the inventory of an earlier call the last one, for a call that reads none.
-func (s *Session) Recall(inv *Inventory) { s.root().last.Store(inv) }
+// Recall makes the inventory of an earlier call the last one, for a call that reads none. inv may be nil.
+func (s *Session) Recall(inv *Inventory) {
+	if inv != nil {
+		s.SetDirectory(inv)
+	}
+}
 
 // serve reads a cluster from the first member that can tell it. A quorate one
 // knows more than one that is cut off.
@@ -151,7 +159,7 @@ func (s *Session) serve(c *Cluster, n Need) error {
 			c.Parts = *m.parts
 		}
 		for _, other := range first {
-			other.served.Store(other == m)
+			servedLast(other.Entry).Store(other == m)
 		}
 		s.Note(first[0].Name(), failed)
 		return nil
@@ -351,6 +359,9 @@ func (inv *Inventory) findFormerNames() {
 	}
 	for _, c := range inv.Clusters {
 		delete(inv.formerNames, c.Name)
+	}
+	for _, c := range inv.Clusters {
+		c.formerNames = show.Only(slices.Sorted(maps.Keys(inv.formerNames)), func(former string) bool { return inv.formerNames[former] == c.Name })
 	}
 }
 

@@ -137,7 +137,7 @@ func (s *Session) Readable(c *Cluster, st parse.StorageConfig, node string) (*En
 	}
 	e, err := c.At(node)
 	if err == nil {
-		s.saw(e, "state", st.ID, "storage")
+		s.NoteAwake(e, ActiveStorage, st.ID)
 	}
 	return e, err
 }

@@ -49,9 +49,6 @@ var (
 	ErrNoLogKept error = NotInspectable("", "its log driver keeps nothing that can be read")
 )
 
-// AnyLogsAllowed is [Session.LogsAllowed] before the machine is known.
-func (s *Session) AnyLogsAllowed() error { return s.logsAllowed(s.LogAccess().Only...) }
-
 // ReadLog runs a log command on a host, or in its guest if that is not nil. No error quotes what
 // the command printed.
 func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...string) (LogReply, error) {
@@ -134,7 +131,7 @@ func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
 		return s.Runtimes(NewDockerHost(e))
 	case guest.Type == "lxc":
 		return s.Runtimes(placeAt(e, guest))
-	case runsWindows(guest):
+	case guest.RunsWindows():
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), windowsOS)
 	}
 	if _, reason := guest.Unreadable(); reason != "" {

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"pvelens/allowlist"
@@ -46,9 +47,9 @@ func (s *Session) introductions(n Need) (spoke, silent []*member) {
 	all, answers := make([]*member, len(s.Nodes)), make(chan *member, len(s.Nodes))
 	waiting := map[*member]bool{} // true: known to be of a cluster that answered
 	// Before anybody has served, the first may: the state then comes with the names.
-	known := slices.ContainsFunc(s.Nodes, func(e *Entry) bool { return e.served.Load() })
+	known := slices.ContainsFunc(s.Nodes, func(e *Entry) bool { return servedLast(e).Load() })
 	for i, e := range s.Nodes {
-		m := &member{Entry: e, ctx: s.Ctx, said: make(chan struct{}), full: e.served.Load() || !known && i == 0}
+		m := &member{Entry: e, ctx: s.Ctx, said: make(chan struct{}), full: servedLast(e).Load() || !known && i == 0}
 		all[i], waiting[m] = m, false
 		go func() {
 			// Nobody may wait for it any more, so a panic becomes its answer.
@@ -62,7 +63,7 @@ func (s *Session) introductions(n Need) (spoke, silent []*member) {
 			s.meet(m, n)
 		}()
 	}
-	s.root().met.Store(&all)
+	s.metMembers().Store(&all)
 	answered, patient := map[*member]bool{}, true
 	// A recording must not depend on which node answers first, so all of them get the head start.
 	reproducible := s.Source != "" || s.Via != nil
@@ -111,7 +112,7 @@ func (s *Session) meet(m *member, n Need) {
 		m.who, m.err = s.Meet(ctx, m.Entry)
 	} else if m.state, m.parts, m.err = s.everything(ctx, m.Entry, n); m.err == nil {
 		m.who = &m.state.Members
-		m.known.Store(m.who)
+		m.SetMembers(m.who)
 	}
 }
 
@@ -119,7 +120,7 @@ func (s *Session) meet(m *member, n Need) {
 func (s *Session) Meet(ctx context.Context, e *Entry) (*parse.Members, error) {
 	who, err := read(ctx, s, e, "members", parse.ParseMembers)
 	if err == nil {
-		e.known.Store(who)
+		e.SetMembers(who)
 	}
 	return who, err
 }
@@ -177,7 +178,7 @@ func (m *member) seat(a *member) string {
 	if here == there {
 		return a.who.Node
 	}
-	if last := m.known.Load(); last != nil && sameCluster(last, a.who) {
+	if last := m.Members(); last != nil && sameCluster(last, a.who) {
 		return last.Node
 	}
 	for _, n := range a.who.Nodes {
@@ -384,7 +385,7 @@ func noAnswer(silent []*member) error {
 // WithoutClusterFS returns the profile's nodes that have answered over SSH in this call but have
 // no /etc/pve, each with its best known name. It does not wait for nodes that have not answered.
 func (s *Session) WithoutClusterFS() map[*Entry]Site {
-	met := s.root().met.Load()
+	met := s.metMembers().Load()
 	if met == nil {
 		return nil
 	}
@@ -427,7 +428,7 @@ func (c *Cluster) NodeName(nameOrDestination string) string {
 
 // NodeFailure returns why a node of the last inventory has not answered, or nil.
 func (s *Session) NodeFailure(e *Entry) error {
-	for _, m := range model.ValueOr(s.root().met.Load(), nil) {
+	for _, m := range model.ValueOr(s.metMembers().Load(), nil) {
 		if m.Entry == e {
 			return m.failure()
 		}
@@ -437,7 +438,7 @@ func (s *Session) NodeFailure(e *Entry) error {
 
 // AwaitNode is [Session.NodeFailure] for a caller that waits for the node's answer.
 func (s *Session) AwaitNode(e *Entry) error {
-	for _, m := range model.ValueOr(s.root().met.Load(), nil) {
+	for _, m := range model.ValueOr(s.metMembers().Load(), nil) {
 		if m.Entry == e {
 			m.await()
 		}
@@ -469,4 +470,15 @@ func (s *Session) IsShuttingDown(e *Entry) bool {
 func (s *Session) RefusesRoot(e *Entry) bool {
 	err, host := s.NodeFailure(e), e.Host.Load()
 	return err != nil && host != nil && host.Target.User == "root" && AsError(err).Code == show.AuthFailed
+}
+
+// metMembers holds the destinations of the call's last inventory, even if it failed.
+func (s *Session) metMembers() *atomic.Pointer[[]*member] {
+	return Kept[atomic.Pointer[[]*member]](s.CallMemory())
+}
+
+// servedLast says whether an entry told its cluster's state last time.
+func servedLast(e *Entry) *atomic.Bool {
+	type served struct{ atomic.Bool }
+	return &Kept[served](&e.Memory).Bool
 }

@@ -189,7 +189,7 @@ func (s *Session) LVMOn(c *Cluster, node string, e *Entry) bool {
 		return (st.Type == "lvm" || st.Type == "lvmthin") && !st.Disabled && model.OnNode(st, node)
 	})
 	if on && s.Unreported(c, node) == nil {
-		s.saw(e, "state", "", "lvm")
+		s.NoteAwake(e, LVMDisks, "")
 	}
 	return on
 }
@@ -221,7 +221,7 @@ func (s *Session) AwakePools(c *Cluster, node string, e *Entry, states map[strin
 	})
 	for pool := range states {
 		if slices.Contains(polled, pool) || noneSleeps() {
-			s.saw(e, "zpool-state", pool, "zfs")
+			s.NoteAwake(e, ZFSPool, pool)
 			awake = append(awake, pool)
 		}
 	}
@@ -327,7 +327,7 @@ func (s *Session) nodeFacts(c *Cluster, node string) (f model.NodeFacts) {
 // the answer, in the middle if both ways are alike.
 func (s *Session) clock(e *Entry) (model.ClockReading, error) {
 	q := question{e: e, form: "clock"}
-	defer s.consult(q)
+	defer s.Grades().Consult(q)
 	return cached(s, q, func() (c model.ClockReading, err error) {
 		before := s.Now()
 		out, err := s.Ask(s.Ctx, e, "clock")

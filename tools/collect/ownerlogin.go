@@ -3,7 +3,6 @@ package collect
 import (
 	"slices"
 
-	"pvelens/allowlist"
 	"pvelens/tools/model"
 	"pvelens/transport"
 )
@@ -21,24 +20,12 @@ func (s *Session) OwnerLogin(subject string) (host *transport.Host) {
 	}
 	status, _ := AgentAllowed(vm.Config)
 	// The reads report a destination that cannot be resolved.
-	if status == model.PlaceAgentOff && s.triesSSH(vm) {
-		host, _ = s.hostOfVM(vm)
+	if status == model.PlaceAgentOff && vm.Routes(s).TriesSSH() {
+		host, _ = vm.Routes(s).SSHHost()
 	} else if merged := vm.mergedHosts(); len(merged) > 0 && merged[0].evidence == noAgent {
 		host, _ = s.HostOf(s.Ctx, merged[0].Entry)
-	} else if s.triesSSH(vm) {
-		host = s.workingRootLogin(vm)
-	}
-	return host
-}
-
-// workingRootLogin returns a VM's login if it is known to work and can run any command as root, or else nil.
-func (s *Session) workingRootLogin(vm *Place) *transport.Host {
-	host, err := s.hostOfVM(vm)
-	if err != nil || host.Become == allowlist.ViaGate {
-		return nil
-	}
-	if login := s.newLogin(vm, *host); !login.isRoot() || !login.state.hasVerified(anyConnection) {
-		return nil
+	} else if vm.Routes(s).TriesSSH() {
+		host = vm.Routes(s).WorkingRootLogin()
 	}
 	return host
 }

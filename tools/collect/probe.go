@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/profiles"
 	"pvelens/tools/parse/probe"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -24,21 +23,7 @@ const (
 )
 
 // Probing reports whether this call may probe sites.
-func (s *Session) Probing() bool { return s.probeProfile().Probe }
-
-// probeProfile reads the profile once for each call. It returns one that permits nothing if that
-// fails, if probing was off when the profile was opened, or if the call is not about the present.
-func (s *Session) probeProfile() *profiles.Profile {
-	isLive := s.Source == "" && s.Env.At == nil
-	if !s.Profile.Probe || s.Via != nil || !isLive && s.Probes == "" {
-		return &profiles.Profile{}
-	}
-	profile, err := s.CurrentProfile()
-	if err != nil {
-		return &profiles.Profile{}
-	}
-	return profile
-}
+func (s *Session) Probing() bool { return s.Prober().Profile().Probe }
 
 func (s *Session) probeRequest(inv *Inventory, r probe.Request) transport.ProbeRequest {
 	m := s.probedMachine(inv, r.Machine)
@@ -62,7 +47,7 @@ func listedRequest(r probe.Request, names []string) transport.ProbeRequest {
 
 // MayProbe returns why [Session.Probe] would refuse a request, or nil.
 func (s *Session) MayProbe(inv *Inventory, r probe.Request) error {
-	_, err := s.Pool.CheckProbe(s.probeProfile(), s.probeRequest(inv, r))
+	_, err := s.Prober().Check(s.probeRequest(inv, r))
 	return err
 }
 
@@ -73,7 +58,7 @@ func HealthPath(isOneOf func(programs ...string) bool) (path string, replacesRoo
 
 // ProbeExcluded reports whether the owner has excluded a request's name, address or machine.
 func (s *Session) ProbeExcluded(inv *Inventory, r probe.Request) bool {
-	return s.probeProfile().ExcludesProbe(r.Address, r.Name, s.probedMachine(inv, r.Machine).names)
+	return s.Prober().Profile().ExcludesProbe(r.Address, r.Name, s.probedMachine(inv, r.Machine).names)
 }
 
 // ProbeAddresses returns the addresses at which a machine may be probed, IPv4 first. If the machine
@@ -100,16 +85,16 @@ func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...neti
 // in goroutines of their own and can outlast their call, so unlike other reads it does not panic then.
 func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) (result probe.Result) {
 	defer func() {
-		if s.root().answered.Load() && recover() != nil {
+		if s.IsAnswered() && recover() != nil {
 			result = probe.Result{Err: errCallOver}
 		}
 	}()
-	return s.send(ctx, r, s.probeRequest(inv, r))
+	return s.sendProbe(ctx, r, s.probeRequest(inv, r))
 }
 
-func (s *Session) send(ctx context.Context, r probe.Request, proposed transport.ProbeRequest) probe.Result {
+func (s *Session) sendProbe(ctx context.Context, r probe.Request, proposed transport.ProbeRequest) probe.Result {
 	proposed.Path = r.Path
-	target, err := s.Pool.CheckProbe(s.probeProfile(), proposed)
+	target, err := s.Prober().Check(proposed)
 	if err != nil {
 		return probe.Result{Err: err}
 	}
@@ -117,7 +102,7 @@ func (s *Session) send(ctx context.Context, r probe.Request, proposed transport.
 	if !ok {
 		return probe.Result{Err: fmt.Errorf("its machine has more than %d targets", mostTargets)}
 	}
-	switch sent, err := s.Pool.Probe(s.asked(ctx, &Entry{}), target); {
+	switch sent, err := s.Prober().Send(ctx, target); {
 	case errors.Is(err, transport.ErrNotRecorded) && s.Probes != "":
 		script := probe.Script(s.Probes)
 		time.Sleep(script.Takes(r))
@@ -139,7 +124,7 @@ func (s *Session) LookUp(name string) probe.Lookup {
 	if _, ok := countUse(s, "", key{name}, mostLookups); !ok {
 		return probe.Lookup{}
 	}
-	found, err := s.Pool.LookUp(s.asked(s.Ctx, &Entry{}), s.probeProfile(), name)
+	found, err := s.Prober().LookUp(name)
 	if errors.Is(err, transport.ErrNotRecorded) {
 		return probe.Script(s.Probes).LookUp(name)
 	}
@@ -154,7 +139,7 @@ func (s *Session) HasLeft(former netip.Addr) bool {
 	if s.Probes != "" {
 		return probe.Script(s.Probes).From() != former
 	}
-	return s.Pool.HasLeft(former)
+	return s.Connections.HasLeft(former)
 }
 
 // ProbesCautiously reports whether a server may ban this computer for refused requests. SWAG and CrowdSec exempt
@@ -165,9 +150,9 @@ func (s *Session) ProbesCautiously(server netip.Addr) bool {
 		if s.Probes != "" { // a simulated computer is in the server's network, unless its script says otherwise
 			return cmp.Or(probe.Script(s.Probes).From(), server), nil
 		}
-		return s.Pool.SourceFor(server), nil
+		return s.Connections.SourceFor(server), nil
 	})
-	return s.probeProfile().ProbeCautious || !source.Is4() || !source.IsPrivate()
+	return s.Prober().Profile().ProbeCautious || !source.Is4() || !source.IsPrivate()
 }
 
 type useCounts[T comparable] struct {

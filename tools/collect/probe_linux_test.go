@@ -78,7 +78,7 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 	log, err := os.ReadFile("/run/access.log")
 	must(t, err)
 	client, _, _ := strings.Cut(string(log), " ")
-	if !s.Pool.IsLocal(netip.MustParseAddr(client)) || strings.Contains(string(log), " 401 ") || strings.Contains(string(log), "/next") {
+	if !s.Connections.IsLocal(netip.MustParseAddr(client)) || strings.Contains(string(log), " 401 ") || strings.Contains(string(log), "/next") {
 		t.Errorf("nginx logged:\n%s", log)
 	}
 	if from := s.Probe(t.Context(), nil, handshake).From; from.String() != client || s.HasLeft(from) || !s.HasLeft(netip.MustParseAddr("10.30.0.2")) {
@@ -130,12 +130,12 @@ func otherDeviceGetsNoRequest(t *testing.T, s *collect.Session) {
 		mac, node string
 		want      error
 	}{{seen, "10.20.0.11", nil}, {other, "10.20.0.11", transport.ErrOtherDevice}, {other, behindRepeater, nil}} {
-		target, err := s.Pool.CheckProbe(s.Profile, transport.ProbeRequest{
+		target, err := s.Prober().Check(transport.ProbeRequest{
 			Address: labRequest("", 80).Address, Machine: []string{"guest/101"}, Verify: func(netip.Addr) error { return nil },
 			MACs: []string{tt.mac}, Node: netip.MustParseAddr(tt.node),
 		})
 		must(t, err)
-		if result, err := s.Pool.Probe(t.Context(), target); !errors.Is(err, tt.want) || (result.Status == 200) != (tt.want == nil) {
+		if result, err := s.Prober().Send(t.Context(), target); !errors.Is(err, tt.want) || (result.Status == 200) != (tt.want == nil) {
 			t.Errorf("%+v: got %+v, %v", tt, result, err)
 		}
 	}

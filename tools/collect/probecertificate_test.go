@@ -27,7 +27,7 @@ func probeOfServer(t *testing.T, server net.Addr, handshakeOnly bool) probe.Resu
 	}})
 	t.Cleanup(func() { pool.Close() })
 	s := sessionOf(t, &collect.Backend{
-		Pool: pool, Now: time.Now,
+		Connections: collect.ConnectionsOf(pool), Now: time.Now,
 		Profile: &profiles.Profile{
 			Probe: true, Deadline: time.Hour, DockerHosts: []string{host}, PermittedNetworks: []netip.Prefix{netip.MustParsePrefix(host + "/32")},
 		},

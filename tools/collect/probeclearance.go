@@ -56,7 +56,7 @@ func (v verification) hasExpired(now time.Time) bool { return now.Sub(v.at).Abs(
 // Probe is [Session.Probe] for an address that was verified earlier, or that the owner has listed.
 func (c Clearance) Probe(ctx context.Context, s *Session, r probe.Request) probe.Result {
 	if r.Listed {
-		return s.send(ctx, r, listedRequest(r, nil))
+		return s.sendProbe(ctx, r, listedRequest(r, nil))
 	}
 	v, ok := c.verified[machineAddress{r.Machine, r.Address.Addr()}]
 	if !ok || v.hasExpired(s.Now()) {
@@ -65,5 +65,5 @@ func (c Clearance) Probe(ctx context.Context, s *Session, r probe.Request) probe
 	request := v.request
 	request.Address, request.Name, request.TLS, request.HandshakeOnly = r.Address, r.Name, r.TLS, r.HandshakeOnly
 	request.Verify = func(netip.Addr) error { return nil }
-	return s.send(ctx, r, request)
+	return s.sendProbe(ctx, r, request)
 }

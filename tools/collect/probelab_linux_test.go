@@ -83,7 +83,7 @@ func siteLab(t *testing.T) *collect.Backend {
 	pool := transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir() + "/audit.log")})
 	t.Cleanup(func() { pool.Close() })
 	return &collect.Backend{
-		Pool: pool, Now: time.Now,
+		Connections: collect.ConnectionsOf(pool), Now: time.Now,
 		Profile: &profiles.Profile{
 			Probe: true, ProbeDomains: []string{"example.com", "lan"}, PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("10.20.0.0/16")},
 			DockerHosts: []string{labAddress, "10.20.0.2", "10.20.1.2", "10.20.2.2"},

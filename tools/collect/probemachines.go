@@ -92,10 +92,10 @@ func (s *Session) peerOf(e *Entry) netip.Addr {
 	if err != nil {
 		return netip.Addr{}
 	}
-	if !s.Pool.Peer(s.Ctx, host).IsValid() {
+	if !s.Connections.Peer(s.Ctx, host).IsValid() {
 		_, _ = s.Runtimes(NewDockerHost(e)) // connects
 	}
-	return s.Pool.Peer(s.Ctx, host)
+	return s.Connections.Peer(s.Ctx, host)
 }
 
 // configs returns none if they cannot be read, so that nothing is verified.

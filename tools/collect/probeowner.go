@@ -88,7 +88,7 @@ func (m probedMachine) hostAddresses(e *Entry) (found []netip.Addr) {
 		found = show.Each(m.nodeNetworks(e), netip.Prefix.Addr)
 	}
 	if host, err := m.s.HostOf(m.s.Ctx, e); err == nil {
-		found = slices.Insert(found, 0, m.s.Pool.Peer(m.s.Ctx, host))
+		found = slices.Insert(found, 0, m.s.Connections.Peer(m.s.Ctx, host))
 	}
 	return found
 }

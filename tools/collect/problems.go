@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"sync"
 
 	"pvelens/tools/parse/reply"
 	"pvelens/tools/show"
@@ -102,6 +101,9 @@ func (s *Session) ForCheck() *Session {
 	return view
 }
 
+// IsInCheck reports whether the session is a view from [Session.ForCheck].
+func (s *Session) IsInCheck() bool { return s.reportsTo != nil }
+
 // Isolated returns a view that shares the session's caches but keeps its problems to itself.
 func (s *Session) Isolated() *Session {
 	root := s.root()
@@ -120,7 +122,6 @@ func (s *Session) Isolated() *Session {
 		Judged:   s.Judged,
 		parent:   root,
 		reads:    s.reads,
-		sights:   sharedMap{shared: &root.sights.own},
 	}
 }
 
@@ -150,16 +151,6 @@ func (s *Session) root() *Session { return cmp.Or(s.parent, s) }
 
 // result returns the session whose result the problems belong to.
 func (s *Session) result() *Session { return cmp.Or(s.reportsTo, s) }
-
-// A sharedMap is a sync.Map that can delegate to another one. The zero value is ready to use.
-type sharedMap struct {
-	own    sync.Map
-	shared *sync.Map
-}
-
-func (m *sharedMap) Store(key sight, value any) { cmp.Or(m.shared, &m.own).Store(key, value) }
-
-func (m *sharedMap) Load(key sight) (any, bool) { return cmp.Or(m.shared, &m.own).Load(key) }
 
 // mergeLimits replaces the problems of commands that are excluded, refused or not recorded with one
 // problem per cause.

@@ -120,7 +120,7 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 	})
 	err = cmp.Or(err, r.err)
 	if err != nil && len(r.byVMID) == 0 && !CauseOf(err).IsLimit() {
-		s.consultFailed(e, id)
+		s.Grades().ConsultFailed(e, id)
 	}
 	return r.byVMID, err
 }

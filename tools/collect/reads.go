@@ -49,41 +49,65 @@ func (q question) source() reply.Source {
 	return reply.SourceOf(q.e.Name(), q.form)
 }
 
-// grade records the latest reply to a question, and that this view read it.
-func (s *Session) grade(q question, grade reply.Grade) {
-	if s.root().traced {
-		s.root().grades.Store(q, grade)
-		s.consult(q)
+// Grades say how well each question of a traced call was answered, and which of them a view has read.
+type Grades struct {
+	root  *Session
+	reads *reply.Log
+}
+
+// Grades returns those of the view.
+func (s *Session) Grades() Grades { return Grades{s.root(), s.reads} }
+
+// IsTraced reports whether [Session.TraceReads] was called.
+func (g Grades) IsTraced() bool { return g.root.traced }
+
+// Record notes the latest reply to a question, and that this view read it.
+func (g Grades) Record(q question, grade reply.Grade) {
+	if g.root.traced {
+		g.root.grades.Store(q, grade)
+		g.Consult(q)
 	}
 }
 
-// gradeOutput grades a reply as Exec returns it.
-func (s *Session) gradeOutput(q question, out Output, err error) {
+// RecordOutput grades a reply as Exec returns it.
+func (g Grades) RecordOutput(q question, out Output, err error) {
 	switch {
-	case !s.root().traced:
+	case !g.root.traced:
 	case CauseOf(err).IsLimit():
-		s.grade(q, reply.Excluded)
+		g.Record(q, reply.Excluded)
 	case daemonFault(out, err) != nil && asksRootlessDocker(allowlist.ByID(q.form)): // the machine itself has answered
-		s.grade(q, reply.Answered)
+		g.Record(q, reply.Answered)
 	case err != nil || Failure(out) != nil:
-		s.grade(q, reply.Failed)
+		g.Record(q, reply.Failed)
 	default:
-		s.grade(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
+		g.Record(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
 	}
 }
 
-// consult records that this view used the cached reply to a question.
-func (s *Session) consult(q question) {
-	if s.reads == nil {
+// Consult records that this view used the cached reply to a question.
+func (g Grades) Consult(q question) {
+	if g.reads == nil {
 		return
 	}
-	if grade, asked := s.gradeOf(q); asked && !(grade == reply.Failed && batched()[q.form]) {
-		s.reads.Add(reply.Read{Source: q.source(), Grade: grade})
+	if grade, asked := g.Of(q); asked && !(grade == reply.Failed && batched()[q.form]) {
+		g.reads.Add(reply.Read{Source: q.source(), Grade: grade})
 	}
+}
+
+// ConsultFailed records that a command failed for what this view is about.
+func (g Grades) ConsultFailed(e *Entry, id string) {
+	g.reads.Add(reply.Read{Source: reply.SourceOf(e.Name(), id), Grade: reply.Failed})
+}
+
+// Of returns the grade of the latest reply to a question.
+func (g Grades) Of(q question) (grade reply.Grade, asked bool) {
+	stored, asked := g.root.grades.Load(q)
+	grade, _ = stored.(reply.Grade)
+	return grade, asked
 }
 
 // batched holds the IDs of the commands that read a batch of containers. A failed batch is split,
-// so its reader calls consultFailed only for the containers that stay unread.
+// so its reader calls ConsultFailed only for the containers that stay unread.
 var batched = sync.OnceValue(func() map[string]bool {
 	ids := map[string]bool{}
 	for _, f := range allowlist.Forms() {
@@ -91,17 +115,6 @@ var batched = sync.OnceValue(func() map[string]bool {
 	}
 	return ids
 })
-
-// consultFailed records that a command failed for what this view is about.
-func (s *Session) consultFailed(e *Entry, id string) {
-	s.reads.Add(reply.Read{Source: reply.SourceOf(e.Name(), id), Grade: reply.Failed})
-}
-
-func (s *Session) gradeOf(q question) (grade reply.Grade, asked bool) {
-	stored, asked := s.root().grades.Load(q)
-	grade, _ = stored.(reply.Grade)
-	return grade, asked
-}
 
 // ClusterReads grades the members and files of the inventory, on which checks rely without
 // reading them. Any member can supply a file, so the best reply counts.
@@ -112,7 +125,7 @@ func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
 	for _, command := range []string{"guest-configs", "pools", "ha-state", "cluster-configs", "departures"} {
 		var grades []reply.Grade
 		for _, m := range c.answered {
-			if grade, asked := s.gradeOf(question{e: m.Entry, form: command}); asked {
+			if grade, asked := s.Grades().Of(question{e: m.Entry, form: command}); asked {
 				grades = append(grades, grade)
 			}
 		}
@@ -134,7 +147,7 @@ func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
 	for _, e := range s.Nodes {
 		for _, command := range []string{"lxc-list", "qemu-list", "corosync"} {
 			q := question{e: e, form: command}
-			if grade, asked := s.gradeOf(q); asked {
+			if grade, asked := s.Grades().Of(q); asked {
 				reads = append(reads, reply.Read{Source: q.source(), Grade: grade})
 			}
 		}

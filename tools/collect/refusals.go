@@ -121,6 +121,11 @@ func (s *Session) WithRefusals(err error) error {
 	return &e
 }
 
+// SudoLacksPrograms reports whether a host's sudo has refused a program, and has not accepted it since.
+func (s *Session) SudoLacksPrograms(host *transport.Host) bool {
+	return s.rejectionsOf(host).lacksPrograms()
+}
+
 // UpToDate returns the hosts that are known to have no reason for a refusal with the cause.
 func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
 	quiet := s.Isolated()
@@ -130,7 +135,7 @@ func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
 		case host == nil || s.NodeFailure(e) != nil:
 			return ""
 		case cause == show.CauseSudoRefused:
-			return show.If(!s.rejectionsOf(host).lacksPrograms(), e.Name())
+			return show.If(!s.SudoLacksPrograms(host), e.Name())
 		case host.Become != allowlist.ViaGate: // a gate for files needs no become, and shows only by refusing
 			return show.If(s.root().IsComplete(), e.Name())
 		}
@@ -138,7 +143,7 @@ func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
 		return show.If(err == nil && gate.IsCurrent(), e.Name())
 	})
 	if inv := s.Last(); inv != nil && cause == show.CauseGateOutdated {
-		for _, p := range show.Only(inv.VMsWithSSH(), quiet.ReadsOverSSH) {
+		for _, p := range show.Only(inv.VMsWithSSH(), func(p *Place) bool { return p.Routes(quiet).ReadsOverSSH() }) {
 			hosts = append(hosts, p.route().Destination)
 		}
 	}

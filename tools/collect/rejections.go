@@ -104,7 +104,7 @@ func (s *Session) rejectionsOf(host *transport.Host) *rejectionLog {
 	type account string
 	t := host.Target
 	key := account(fmt.Sprintln(t.Name, t.User, t.HostName, t.Port))
-	if known, ok := s.root().once.Load(key); ok {
+	if known, ok := s.root().once.values.Load(key); ok {
 		return known.(*rejectionLog)
 	}
 	log := &rejectionLog{isTest: s.Tool == "doctor" || s.Tool == "init", isMonitor: s.Tool == "watch"}
@@ -115,7 +115,7 @@ func (s *Session) rejectionsOf(host *transport.Host) *rejectionLog {
 		log.file = filepath.Join(s.History, fmt.Sprintf("rejected-%x.json", hash[:8]))
 		log.earlier = log.read()
 	}
-	known, _ := s.root().once.LoadOrStore(key, log)
+	known, _ := s.root().once.values.LoadOrStore(key, log)
 	return known.(*rejectionLog)
 }
 

@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"context"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/parse"
-	"pvelens/tools/show"
 )
 
 // This file shares the replies of costly commands among the calls of one process. A call
@@ -50,8 +47,8 @@ func (r *sharedReply) isDone() bool {
 	}
 }
 
-// A reuseState is what one call may take from earlier ones, and what it has taken.
-type reuseState struct {
+// Reuse is what one call may take from earlier ones, and what it has taken.
+type Reuse struct {
 	mu         sync.Mutex
 	call       sequence
 	isFollowUp bool
@@ -59,9 +56,11 @@ type reuseState struct {
 	fromVMs    map[string]bool // the VMIDs whose agents gave such replies
 }
 
-// callNumber marks the moment of the call's first command.
-func (s *Session) callNumber() sequence {
-	state := &s.root().reuse
+// Reuse returns that of the call.
+func (s *Session) Reuse() *Reuse { return &s.root().reuse }
+
+// CallNumber marks the moment of the call's first command.
+func (state *Reuse) CallNumber() sequence {
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	if state.call == 0 {
@@ -79,8 +78,8 @@ func (s *Session) FollowUp() {
 	state.isFollowUp = true
 }
 
-func (s *Session) isFollowUp() bool {
-	state := &s.root().reuse
+// IsFollowUp reports whether [Session.FollowUp] applies.
+func (state *Reuse) IsFollowUp() bool {
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	return state.isFollowUp
@@ -98,14 +97,13 @@ func (s *Session) StartOver() bool {
 		return false
 	}
 	state.isFollowUp, state.oldest, state.fromVMs = false, time.Time{}, nil
-	root.once.Clear()
-	root.bundled.Clear()
-	root.sights.own.Clear()
+	root.once.values.Clear()
+	root.sights.clear()
 	return true
 }
 
-func (s *Session) noteAge(at time.Time) {
-	state := &s.root().reuse
+// NoteAge records that the call uses what was read at an earlier time.
+func (state *Reuse) NoteAge(at time.Time) {
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	if state.oldest.IsZero() || at.Before(state.oldest) {
@@ -113,12 +111,11 @@ func (s *Session) noteAge(at time.Time) {
 	}
 }
 
-// reusedAge returns the age in seconds of the oldest reply from an earlier call, or nil.
-func (s *Session) reusedAge() *int64 {
-	state := &s.root().reuse
+// age returns the age in seconds of the oldest reply from an earlier call, or nil.
+func (state *Reuse) age(isMonitor bool) *int64 {
 	state.mu.Lock()
 	defer state.mu.Unlock()
-	if state.oldest.IsZero() || s.root().WantsFresh {
+	if state.oldest.IsZero() || isMonitor {
 		return nil
 	}
 	return new(int64(time.Since(state.oldest) / time.Second))
@@ -130,7 +127,7 @@ func isShareable(form allowlist.Form) bool {
 
 // reuseOrSend calls send unless another request has brought a reply that this call may use, or is about to.
 func (s *Session) reuseOrSend(q question, form allowlist.Form, send func() (Output, error)) (Output, error) {
-	call, e := s.callNumber(), q.e
+	call, e := s.Reuse().CallNumber(), q.e
 	isMonitor, isAgent := s.root().WantsFresh, form.Effect.Has(allowlist.Agent)
 	if !isShareable(form) || isMonitor && !isAgent {
 		return send()
@@ -141,9 +138,9 @@ func (s *Session) reuseOrSend(q question, form allowlist.Form, send func() (Outp
 	// Outside VMs, a call repeats a command only if it wants a new reply.
 	if r != nil && !isMonitor && r.request > call && (r.call != call || isAgent) {
 		e.mu.Unlock()
-		return s.awaitReply(r, send)
+		return r.await(s.Ctx, send)
 	}
-	if r != nil && r.isDone() && s.takesEarlier(q, r) {
+	if r != nil && r.isDone() && s.Reuse().takesEarlier(q, r, isMonitor) {
 		e.mu.Unlock()
 		return r.out, nil
 	}
@@ -162,11 +159,11 @@ func (s *Session) reuseOrSend(q question, form allowlist.Form, send func() (Outp
 	return out, err
 }
 
-func (s *Session) awaitReply(r *sharedReply, send func() (Output, error)) (Output, error) {
+func (r *sharedReply) await(ctx context.Context, send func() (Output, error)) (Output, error) {
 	select {
 	case <-r.done:
-	case <-s.Ctx.Done():
-		return Output{}, context.Cause(s.Ctx)
+	case <-ctx.Done():
+		return Output{}, context.Cause(ctx)
 	}
 	if r.arrivedAt.IsZero() { // its call may have been cancelled
 		return send()
@@ -175,11 +172,10 @@ func (s *Session) awaitReply(r *sharedReply, send func() (Output, error)) (Outpu
 }
 
 // takesEarlier reports whether the call uses a reply that was requested before it began, and notes that.
-func (s *Session) takesEarlier(q question, r *sharedReply) bool {
-	if s.root().WantsFresh {
+func (state *Reuse) takesEarlier(q question, r *sharedReply, isMonitor bool) bool {
+	if isMonitor {
 		return time.Since(r.arrivedAt) < monitorReuse && describesContainers(r.out)
 	}
-	state := &s.root().reuse
 	state.mu.Lock()
 	isAgent := r.out.Form.Effect.Has(allowlist.Agent)
 	takes := state.isFollowUp && r.call != state.call && !r.arrivedAt.IsZero() && r.out.Exit == 0 && !(isAgent && isStillRunning(r.out))
@@ -191,7 +187,7 @@ func (s *Session) takesEarlier(q question, r *sharedReply) bool {
 	}
 	state.mu.Unlock()
 	if takes {
-		s.noteAge(r.arrivedAt)
+		state.NoteAge(r.arrivedAt)
 	}
 	return takes
 }
@@ -204,32 +200,17 @@ func describesContainers(out Output) bool {
 	return out.Form.Is(allowlist.DescribesContainers)
 }
 
-// confirmRuntime refuses a query of a VM's container runtime that only an earlier call has seen to
-// run, unless it still does. The query could start it.
-func (s *Session) confirmRuntime(e *Entry, p *Place, form allowlist.Form) error {
-	_, runtime := form.After()
-	if runtime != "docker" && runtime != "podman" && runtime != rootlessDocker {
-		return nil
-	}
-	place, state := placeAt(e, p), &s.root().reuse
+// hasEarlierReplyOf reports whether the call has used what a VM told another call.
+func (state *Reuse) hasEarlierReplyOf(vmid string) bool {
 	state.mu.Lock()
-	isInDoubt := state.fromVMs[place.Vmid()]
-	state.mu.Unlock()
-	if !isInDoubt {
-		return nil
-	}
-	now, err := Once(s, question{e: e, form: "confirmed runtimes", values: place.Vmid()}, func() (parse.Runtimes, error) {
-		fresh := &Session{Fleet: s.Fleet, Tool: s.Tool, Env: s.Env, Ctx: s.Ctx, Caller: s.Caller, Begun: s.Begun, Judged: s.Judged}
-		return fresh.Runtimes(place)
-	})
-	if err == nil && runtime == rootlessDocker {
-		before, _ := s.Runtimes(place) // it has met the precondition
-		if !slices.ContainsFunc(rootlessUIDs(before), func(uid string) bool { return !slices.Contains(rootlessUIDs(now), uid) }) {
-			return nil
-		}
-	}
-	if err != nil || runtime == "docker" && now.Docker == parse.Present || runtime == "podman" && now.Podman == parse.Present {
-		return err
-	}
-	return Errorf(show.NotFound, "%s has just stopped, and a query could start it", runtime)
+	defer state.mu.Unlock()
+	return state.fromVMs[vmid]
+}
+
+// Forget drops a reply that other calls share, and what [Once] keeps under the same question.
+func (s *Session) Forget(q question) {
+	q.e.mu.Lock()
+	delete(q.e.replies, q)
+	q.e.mu.Unlock()
+	s.root().once.values.Delete(q)
 }

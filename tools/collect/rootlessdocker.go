@@ -14,9 +14,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// rootlessDocker is the precondition of the commands for a user's daemon.
-const rootlessDocker = "rootless-docker"
-
 // noObject fills the parameter of a bundle whose inspect part is not needed.
 var noObject = strings.Repeat("0", 64)
 
@@ -172,11 +169,6 @@ func (s *Session) RootlessDaemons(machine *DockerPlace, seen parse.Runtimes) (da
 		}
 	}
 	return daemons
-}
-
-// rootlessUIDs returns the users whose daemons may be asked.
-func rootlessUIDs(seen parse.Runtimes) []string {
-	return show.Each(show.Only(seen.Further, runtimes.Instance.HasDockerService), func(i runtimes.Instance) string { return i.UID })
 }
 
 // runtimeName names the machine, and a user's runtime on it.

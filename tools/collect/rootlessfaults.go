@@ -64,13 +64,13 @@ func (s *Session) MissPlace(p *DockerPlace) {
 		if p.Place.Reason == "" {
 			p.Place.Reason = AsError(p.Err).Message
 		}
-		if s.reportsTo != nil {
+		if s.IsInCheck() {
 			return
 		}
 	}
 	s.Miss(p.ProblemNode(), p.Err)
 	s.missUndescribed(p)
-	if p.Place.HidesContainers && s.reportsTo == nil { // a scan has a finding for it, and must stay complete
+	if p.Place.HidesContainers && !s.IsInCheck() { // a scan has a finding for it, and must stay complete
 		s.Miss(p.ProblemNode(), s.stoppedDockerProblem(p))
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/parse"
 	"pvelens/tools/parse/reply"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -45,17 +43,16 @@ type Session struct {
 	answered      atomic.Bool
 	lacks         atomic.Bool // something that the answer needs was not read
 
-	parent    *Session                  // set in a view, which uses the caches of its parent
-	reportsTo *Session                  // set in the view of a check
-	sights    sharedMap                 // what was seen to run, and by which look
-	once      sync.Map                  // what was worked out in this call, see Once
-	met       atomic.Pointer[[]*member] // the destinations of the last inventory, even if it failed
-	last      atomic.Pointer[Inventory]
+	parent    *Session // set in a view, which uses the caches of its parent
+	reportsTo *Session // set in the view of a check
+	directory atomic.Pointer[Directory]
+	sights    sights   // what was seen to run
+	once      Memory   // what was worked out in this call, see Once
+	memory    Memory   // see CallMemory
 	ahead     sync.Map // what was asked before it was needed, see Ahead
 	sent      sync.Map // how much each entry has sent, see held
-	bundled   sync.Map // replies that a bundle has brought, see keepPart
 	excluded  sync.Map // what an access level has kept from the call, see Excluded
-	reuse     reuseState
+	reuse     Reuse
 	narration atomic.Pointer[narration]
 	traced    bool       // see TraceReads
 	grades    sync.Map   // the reply.Grade of each question
@@ -71,6 +68,9 @@ type Session struct {
 	sources  []show.Source
 	recorded map[show.Problem]bool // indexes Problems, see addProblem
 }
+
+// IsAnswered reports whether the call has ended.
+func (s *Session) IsAnswered() bool { return s.root().answered.Load() }
 
 // Close ends the call. Commands that nobody waits for any more have a context
 // of their own.
@@ -103,195 +103,11 @@ func (s *Session) Finish(a *show.Answer) {
 	a.Source, a.Fields = s.Source, s.Fields
 	a.Problems = s.mergeLimits(append(a.Problems, s.Problems...))
 	a.Complete = s.IsComplete()
-	a.ReusedAgeS = cmp.Or(a.ReusedAgeS, s.reusedAge())
+	a.ReusedAgeS = cmp.Or(a.ReusedAgeS, s.Reuse().age(s.root().WantsFresh))
 	if s.Detailed {
 		a.Sources = append(a.Sources, s.sources...)
 	}
 	a.Sort()
-}
-
-// What one node may send in a call. An answer takes several times its size in memory,
-// and a hostile node has an answer of the greatest length for each of its guests.
-const mostHeld = 64 << 20
-
-// held counts the bytes that an entry has sent in this call.
-func (s *Session) held(e *Entry) *atomic.Int64 {
-	n, _ := s.root().sent.LoadOrStore(e, new(atomic.Int64))
-	return n.(*atomic.Int64)
-}
-
-// An output is what a command printed and how it ended.
-type Output struct {
-	transport.Result
-	Form   allowlist.Form
-	Become allowlist.Become
-	Root   bool // it ran as root, or should have
-
-	routeNote *Error // why a VM's SSH destination did not give all of it
-}
-
-// Exec runs one form on an entry, with the values of its slots, and returns what
-// it printed, whatever its exit status was. An error means that there is no exit
-// status, that the output was cut, or that the time limit passed. Logs that were cut are
-// returned with Truncated set.
-func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...string) (Output, error) {
-	out, err := s.exec(ctx, e, id, values)
-	s.gradeOutput(questionOf(e, id, values), out, err)
-	return out, err
-}
-
-func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string) (Output, error) {
-	form := allowlist.ByID(id)
-	return s.reuseOrSend(questionOf(e, id, values), form, func() (Output, error) { return s.sendCommand(ctx, e, form, values) })
-}
-
-func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form, values []string) (Output, error) {
-	ctx = s.asked(ctx, e)
-	c, err := s.admit(ctx, e, form, values)
-	if err != nil {
-		return Output{}, err
-	}
-	host, err := s.rights(ctx, e, c.Form())
-	if err != nil {
-		return Output{}, err
-	}
-	if node := c.Node(); node != "" && node != e.Node() {
-		return Output{}, Errorf(show.Internal, "command %s is for node %s, not %s", c.ID(), node, e.Name())
-	}
-	s.announce(e, c)
-	return s.deliver(ctx, e, host, c, func() (transport.Result, error) {
-		log := s.rejectionsOf(host)
-		defer log.awaitTrial(ctx, host, c)()
-		if log.lacksProgram(host, c) {
-			return transport.Result{}, programRefused(e.Name(), form)
-		}
-		if err := log.holdsBack(host, c); err != nil {
-			return transport.Result{}, err
-		}
-		return s.runAndRemember(ctx, host, c)
-	})
-}
-
-// runAndRemember notes whether the host accepted the login and sudo.
-func (s *Session) runAndRemember(ctx context.Context, host *transport.Host, c allowlist.Command) (transport.Result, error) {
-	log := s.rejectionsOf(host)
-	result, err := s.Pool.Run(ctx, host, c)
-	log.note(host, c, result, err)
-	return withAttachFailure(c, result), err
-}
-
-// sendToLogin sends a command to a VM's own SSH server. It checks the precondition itself, because a
-// login also sends commands that no collector has asked for.
-func (s *Session) sendToLogin(ctx context.Context, l *vmLogin, c allowlist.Command) (transport.Result, error) {
-	if _, precondition := c.Form().After(); precondition != "" {
-		node, err := l.vm.In.At(l.vm.Node)
-		if err == nil {
-			err = s.awake(ctx, node, c)
-		}
-		if err != nil {
-			return transport.Result{}, err
-		}
-	}
-	return s.runAndRemember(ctx, l.host, c)
-}
-
-// admit checks a command against the allowlist, the log switch and its precondition, for every route.
-func (s *Session) admit(ctx context.Context, e *Entry, form allowlist.Form, values []string) (allowlist.Command, error) {
-	c, err := allowlist.Check(e.Role, form.Words(values...)...)
-	if err != nil {
-		if r := (*allowlist.Refusal)(nil); errors.As(err, &r) {
-			if host, herr := s.HostOf(ctx, e); herr == nil {
-				_ = s.Pool.Refused(ctx, host, r)
-			}
-		}
-		return allowlist.Command{}, err
-	}
-	if err := s.mayReadLogs(e, c); err != nil {
-		return allowlist.Command{}, err
-	}
-	if err := s.awake(ctx, e, c); err != nil {
-		return allowlist.Command{}, err
-	}
-	if s.held(e).Load() > mostHeld {
-		return allowlist.Command{}, Errorf(show.Unsupported, "%s was skipped: the node has already sent more than %d MiB in this call", c.ID(), mostHeld>>20)
-	}
-	return c, nil
-}
-
-// deliver filters, records and classifies the result of a command.
-func (s *Session) deliver(ctx context.Context, e *Entry, host *transport.Host, c allowlist.Command, run Send) (Output, error) {
-	checked := c.Form()
-	send := func() (transport.Result, error) {
-		result, err := run()
-		result.Stdout = reducedOutput(c, result.Stdout)
-		if s.Via != nil && checked.Is(allowlist.Survey) {
-			result.Stdout = withoutParts(result.Stdout)
-		}
-		return result, err
-	}
-	if s.Via != nil {
-		sent := send
-		send = func() (transport.Result, error) { return s.Via(host, c, sent) }
-	}
-	r, err := send()
-	if checked.ReadsLogs() {
-		s.held(e).Add(int64(len(r.Stdout) + len(r.Stderr)))
-	} else if !r.Truncated { // which is discarded
-		s.held(e).Add(int64(len(r.Stdout)))
-	}
-	if class, _ := allowlist.GateRefusal(r.Exit, r.Stderr); class == allowlist.NoLogs {
-		return Output{Form: checked}, logsRefusedByGate(e, c)
-	}
-	if excluded := notAllowed(e.Name(), checked, r, err); excluded != nil {
-		s.exclude(e.Name(), checked, excluded)
-		return Output{Form: checked}, excluded
-	}
-	s.root().record(e, c, r)
-	if r.HostKey != "" {
-		e.hostKey.Store(r.HostKey)
-	}
-	raised := checked.Raised(host.Become)
-	out := Output{Result: r, Form: checked, Become: host.Become, Root: raised || host.Target.User == "root"}
-	if missing := unavailable(e.Name(), checked, r, err); missing != nil {
-		return out, s.Refused(missing)
-	}
-	switch {
-	case CauseOf(err).IsRefusal():
-		return out, s.Refused(err)
-	case err != nil:
-		if cause := context.Cause(ctx); cause != nil && ctx.Err() != nil && !errors.Is(err, transport.ErrSlowShell) {
-			if own := (*Error)(nil); errors.As(cause, &own) {
-				return out, &Error{Code: own.Code, Message: c.ID() + ": " + own.Message, Hint: own.Hint, Node: e.Name()}
-			}
-		}
-		return out, err
-	case r.Truncated && checked.ReadsLogs(): // the part that arrived is of use
-	case r.Truncated:
-		return out, Errorf(show.Internal, "%s printed more than %d bytes; the truncated output was discarded", c.ID(), checked.Cap)
-	case r.Exit == 124 || r.Exit == 137 && len(r.Stdout) == 0:
-		return out, overTimeLimit(host, checked)
-	case isProgramRefused(host, checked, r):
-		return out, s.Refused(programRefused(e.Name(), checked))
-	case raised:
-		if bad := SudoTrouble(out); bad != nil {
-			return out, bad
-		}
-	}
-	return out, nil
-}
-
-// rights returns the host with the rights that the form is sent with. Where sudo may be
-// used, a question of its own tells first whether the cluster's files need it: tail says
-// that it may not read them, and grep finds nothing in them, as if they were empty.
-func (s *Session) rights(ctx context.Context, e *Entry, f allowlist.Form) (*transport.Host, error) {
-	host, err := s.HostOf(ctx, e)
-	if err != nil || host.Become != allowlist.Sudo || f.Rights != allowlist.WWWData || f.ID == "members" || e.known.Load() != nil {
-		return host, err
-	}
-	if who, err := hear(ctx, s, e, "members", parse.ParseMembers, nil); err == nil {
-		e.known.Store(who.Value)
-	}
-	return s.HostOf(ctx, e)
 }
 
 type clientKey struct{}
@@ -313,7 +129,7 @@ func Client(ctx context.Context) string {
 // asked tells the audit log on whose behalf a command runs.
 func (s *Session) asked(ctx context.Context, e *Entry) context.Context {
 	return transport.AskedBy(ctx, transport.Asker{
-		Tool: s.Tool, Client: Client(s.Caller), Profile: s.Profile.Name, PVENode: e.Node(), Call: uint64(s.callNumber()),
+		Tool: s.Tool, Client: Client(s.Caller), Profile: s.Profile.Name, PVENode: e.Node(), Call: uint64(s.Reuse().CallNumber()),
 	})
 }
 
@@ -376,13 +192,18 @@ func (s *Session) record(e *Entry, c allowlist.Command, r transport.Result) {
 
 // Ask is exec for commands of which only a good exit is of use. With become =
 // sudo it learns once whether files of www-data need sudo too.
-func (s *Session) Ask(ctx context.Context, e *Entry, id string, values ...string) ([]byte, error) {
+func (s *Session) Ask(ctx context.Context, e *Entry, id string, values ...string) (out []byte, err error) {
 	q := questionOf(e, id, values)
 	if w, ok := s.root().ahead.LoadAndDelete(q); ok {
-		defer s.consult(q)
-		return w.(func() ([]byte, error))()
+		defer s.Grades().Consult(q)
+		out, err = w.(func() ([]byte, error))()
+	} else {
+		out, err = s.ask(ctx, e, id, values...)
 	}
-	return s.ask(ctx, e, id, values...)
+	if err == nil {
+		s.noteLook(e, id, values, out)
+	}
+	return out, err
 }
 
 func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string) ([]byte, error) {
@@ -390,7 +211,7 @@ func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string
 	if err != nil {
 		out, err = s.searchInParts(ctx, e, out, err)
 	}
-	s.gradeOutput(questionOf(e, id, values), out, err)
+	s.Grades().RecordOutput(questionOf(e, id, values), out, err)
 	if err != nil {
 		return nil, err
 	}
@@ -409,7 +230,7 @@ func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string
 		bad = partOf(out)
 	}
 	if bad != nil {
-		s.grade(questionOf(e, id, values), reply.Failed)
+		s.Grades().Record(questionOf(e, id, values), reply.Failed)
 		return nil, bad
 	}
 	return out.Stdout, nil
@@ -436,32 +257,6 @@ func partOf(out Output) *Error {
 		}
 	}
 	return nil
-}
-
-// HostOf tells how an entry is reached. It looks once a call, so that a corrected
-// ssh_config counts from the next one on.
-func (s *Session) HostOf(ctx context.Context, e *Entry) (*transport.Host, error) {
-	look, _ := s.root().once.LoadOrStore(e, OnceValues(func() (*transport.Host, error) {
-		if e.VM == nil {
-			return s.Host(ctx, e.Dest, e.Role)
-		}
-		h, err := s.VMHost(ctx, *e.VM)
-		if err == nil {
-			h.Role = e.Role
-		}
-		return h, err
-	}))
-	h, err := look.(func() (*transport.Host, error))()
-	if err != nil {
-		return nil, err
-	}
-	if h.Become == allowlist.Sudo && e.sudoAll.Load() {
-		all := *h
-		all.Become = allowlist.SudoAll
-		h = &all
-	}
-	e.Host.Store(h)
-	return h, nil
 }
 
 // Failure says why an exit was not good, or nil. What the node printed is
@@ -572,7 +367,7 @@ func FirstLine(b []byte) string {
 func (s *Session) Detach(limit time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.Caller), limit)
 	stop := context.AfterFunc(s.Caller, func() {
-		if !s.root().answered.Load() {
+		if !s.IsAnswered() {
 			cancel()
 		}
 	})

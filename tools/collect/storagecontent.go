@@ -21,7 +21,7 @@ func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageC
 	var kept *keptListing
 	l, begun := listing{c, e, node, st}, time.Now()
 	before, isListed := s.stateBefore(l), false
-	defer func() { l.memory().record(s.callNumber(), kept, isListed) }()
+	defer func() { l.memory().record(s.Reuse().CallNumber(), kept, isListed) }()
 	if err := s.cephBlocks(c, st); err != nil {
 		return parse.StorageContent{}, err
 	}

@@ -198,7 +198,7 @@ func (s *Session) listInBackground(l listing) <-chan struct{} {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(s.Ctx))
 	callCtx, view := s.Ctx, s.Isolated()
 	stop := context.AfterFunc(callCtx, func() {
-		if !view.root().answered.Load() {
+		if !view.IsAnswered() {
 			cancel(context.Cause(callCtx))
 		}
 	})

@@ -28,8 +28,7 @@ type storageMemory struct {
 }
 
 func (l listing) memory() *storageMemory {
-	memory, _ := l.entry.storages.LoadOrStore(l.storage.ID, &storageMemory{})
-	return memory.(*storageMemory)
+	return KeptFor[storageMemory](&l.entry.Memory, l.storage.ID)
 }
 
 func (m *storageMemory) status() (pace storagePace, isBusy bool) {

@@ -43,7 +43,7 @@ func (l listing) sample() parse.RRDStorage {
 // stateBefore returns a keptListing without content, or nil if no later call could use it.
 func (s *Session) stateBefore(l listing) *keptListing {
 	kept := &keptListing{hasDisks: s.wantsDisks(l.storage), readAt: time.Now(), config: l.storage, sample: l.sample()}
-	if s.root().WantsFresh || s.isFollowUp() || kept.sample.Time == nil || kept.sample.Used == nil {
+	if s.root().WantsFresh || s.Reuse().IsFollowUp() || kept.sample.Time == nil || kept.sample.Used == nil {
 		return nil
 	}
 	if kept.hasDisks {
@@ -65,7 +65,7 @@ func (s *Session) configuredNames(l listing) []string {
 
 // reusableContent returns an earlier call's listing if nothing suggests a change, and notes its age.
 func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ parse.StorageContent, ok bool) {
-	kept := l.memory().keptFor(s.callNumber())
+	kept := l.memory().keptFor(s.Reuse().CallNumber())
 	if kept == nil || s.root().WantsFresh {
 		return parse.StorageContent{}, false
 	}
@@ -84,7 +84,7 @@ func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ pars
 		relevance == diskStorage && !quiet.seesVolumes(l, kept.content.Volumes):
 		return parse.StorageContent{}, false
 	}
-	s.noteAge(kept.readAt)
+	s.Reuse().NoteAge(kept.readAt)
 	return kept.content, true
 }
 

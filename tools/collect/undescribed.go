@@ -45,7 +45,7 @@ func (s *Session) missUndescribed(p *DockerPlace) {
 	problem := Errorf(show.Unsupported, "%s: %s", p.Name(), undescribedText(p.Undescribed)).
 		WithHint("remove such a container with `docker rm`, or create it again").About(p.Place.Subject(""))
 	isInStack := slices.ContainsFunc(p.Undescribed, func(c parse.Container) bool { return c.Compose != nil })
-	if s.reportsTo != nil || isInStack && !p.OnlyRoot {
+	if s.IsInCheck() || isInStack && !p.OnlyRoot {
 		s.Miss(p.ProblemNode(), problem)
 	} else {
 		s.Note(p.ProblemNode(), problem)

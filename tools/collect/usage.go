@@ -20,7 +20,7 @@ func readHistory[T any](s *Session, e *Entry, command, value string, parser func
 	if err != nil {
 		return err
 	}
-	defer s.held(e).Add(-int64(len(out)))
+	defer s.Release(e, out)
 	parsed, _, err := parser(out)
 	if err != nil {
 		return Unread(command, err)

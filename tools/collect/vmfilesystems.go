@@ -18,7 +18,7 @@ const (
 // measureVM asks one source after another until nothing is unmeasured: the df of the survey, a df
 // that includes ZFS, and the agent itself, which needs no program but leaves out ZFS on Linux.
 func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
-	if runsWindows(p) {
+	if p.RunsWindows() {
 		return s.agentFilesystems(e, p)
 	}
 	var measured parse.AgentFilesystems
@@ -61,7 +61,7 @@ func (s *Session) surveyedFilesystems(p *DockerPlace) (measured parse.AgentFiles
 	search, _ := s.searchVM(p) // the request is that of Runtimes
 	if df, isPart := s.takePart(p.Entry, agentFilesystemsCommand, []string{p.Vmid()}); isPart {
 		measured, _ = parse.FilesystemsOfDF(df.Stdout) // the caller looks for the root
-		s.grade(questionOf(p.Entry, agentFilesystemsCommand, []string{p.Guest.Node, fmt.Sprint(p.Guest.VMID)}), reply.Answered)
+		s.Grades().Record(questionOf(p.Entry, agentFilesystemsCommand, []string{p.Guest.Node, fmt.Sprint(p.Guest.VMID)}), reply.Answered)
 	}
 	return measured, search.overview.System.Mounts, err
 }
@@ -104,4 +104,21 @@ func unmeasured(measured parse.AgentFilesystems, mounts []parse.SystemMount) (mi
 		}
 	}
 	return missing
+}
+
+// agentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
+// shutdowns still need it. With trustsProcess, an agent whose process runs is not asked.
+func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.Trouble {
+	if !p.HasAgent() || !p.Routes(s).ReadsOverSSH() {
+		return parse.NoTrouble
+	}
+	if trustsProcess {
+		search, _ := s.searchVM(placeAt(e, p)) // after a failure, the agent is asked
+		for _, process := range search.proc.Processes {
+			if process.Name == "qemu-ga" {
+				return parse.NoTrouble
+			}
+		}
+	}
+	return p.Routes(s).AgentTrouble(e)
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"regexp"
 	"slices"
-	"strings"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -30,21 +29,14 @@ func parseIdentity(out []byte) (identity, []parse.Note, error) {
 	return identity{macs}, nil, nil
 }
 
-func configuredMACs(p *Place) []string {
-	if p.Config == nil {
-		return nil
-	}
-	return show.Each(p.Config.Current.AllNICs(), func(nic parse.GuestNIC) string { return strings.ToLower(nic.MAC) })
-}
-
-func (id identity) matches(p *Place) bool {
-	return slices.ContainsFunc(configuredMACs(p), func(mac string) bool { return slices.Contains(id.macs, mac) })
+func (id identity) matches(g Guest) bool {
+	return slices.ContainsFunc(g.MACs(), func(mac string) bool { return slices.Contains(id.macs, mac) })
 }
 
 // mismatch returns nil if the machine is the guest, and can be no other guest that runs.
-func (id identity) mismatch(inv *Inventory, p *Place) error {
+func (id identity) mismatch(guests []Guest, p Guest) error {
 	const checkDestination = "correct the destination in the profile"
-	others := show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(other *Place) bool {
+	others := show.Only(guests, func(other Guest) bool {
 		return other.Subject() != p.Subject() && other.Status != model.Stopped && !other.Template && id.matches(other)
 	})
 	switch {
@@ -55,10 +47,10 @@ func (id identity) mismatch(inv *Inventory, p *Place) error {
 			WithHint("give one of the two guests another MAC address")
 	case len(others) > 0:
 		return Errorf(show.Config, "the destination is another machine, %s", others[0].Who()).WithHint(checkDestination)
-	case len(configuredMACs(p)) == 0:
+	case len(p.MACs()) == 0:
 		return Errorf(show.Config, "the destination cannot be identified, because the guest has no virtual network device").
 			WithHint("add a network device to the guest; it can stay disconnected")
 	}
-	return Errorf(show.Config, "the destination is another machine, without the MAC address %s", show.ID(configuredMACs(p)[0])).
+	return Errorf(show.Config, "the destination is another machine, without the MAC address %s", show.ID(p.MACs()[0])).
 		WithHint(checkDestination)
 }

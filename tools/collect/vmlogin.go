@@ -15,8 +15,7 @@ import (
 
 // A vmLogin runs the commands of one call over a VM's own SSH.
 type vmLogin struct {
-	s     *Session
-	vm    *Place
+	*VMRoutes
 	host  *transport.Host
 	state *routeState
 }
@@ -33,29 +32,48 @@ var (
 				WithHint("allow /usr/bin/env in its sudoers rule, and run `pvelens doctor`")
 )
 
-func (s *Session) hostOfVM(p *Place) (*transport.Host, error) {
-	route := p.route()
-	return cached(s, route, func() (*transport.Host, error) {
-		if route.dockerHost == nil {
-			return s.VMHost(s.Ctx, route.VM)
+// SSHHost resolves the VM's destination, once in a call.
+func (v *VMRoutes) SSHHost() (*transport.Host, error) {
+	type key struct{ route *SSHRoute }
+	return cached(v.s, key{v.vm.SSH}, func() (*transport.Host, error) {
+		if v.vm.SSH.DockerHost == nil {
+			return v.s.VMHost(v.s.Ctx, v.vm.SSH.VM)
 		}
-		return s.HostOf(s.Ctx, route.dockerHost)
+		return v.s.HostOf(v.s.Ctx, v.vm.SSH.DockerHost)
 	})
 }
 
-func (s *Session) newLogin(p *Place, host transport.Host) *vmLogin {
-	host.Role, host.VMID = allowlist.VM, p.VMID
-	return &vmLogin{s: s, vm: p, host: &host, state: s.routeStateOf(p, &host)}
+func (v *VMRoutes) newLogin(host transport.Host) *vmLogin {
+	host.Role, host.VMID = allowlist.VM, v.vm.VMID
+	return &vmLogin{VMRoutes: v, host: &host, state: v.routeStateOf(&host)}
 }
 
 // logIn connects only if the destination has not been identified yet, and has not failed lately.
-func (s *Session) logIn(p *Place) (*vmLogin, error) {
-	host, err := s.hostOfVM(p)
+func (v *VMRoutes) logIn() (*vmLogin, error) {
+	host, err := v.SSHHost()
 	if err != nil {
 		return nil, err
 	}
-	login := s.newLogin(p, *host)
+	login := v.newLogin(*host)
 	return login, login.identify(anyConnection)
+}
+
+// LogIn verifies that the destination is the VM, and reports whether commands run there as root.
+func (v *VMRoutes) LogIn() (isRoot bool, err error) {
+	login, err := v.logIn()
+	return err == nil && login.isRoot(), err
+}
+
+// WorkingRootLogin returns the VM's login if it is known to work and can run any command as root, or else nil.
+func (v *VMRoutes) WorkingRootLogin() *transport.Host {
+	host, err := v.SSHHost()
+	if err != nil || host.Become == allowlist.ViaGate {
+		return nil
+	}
+	if login := v.newLogin(*host); !login.isRoot() || !login.state.hasVerified(anyConnection) {
+		return nil
+	}
+	return host
 }
 
 const (
@@ -75,7 +93,7 @@ func (l *vmLogin) identify(connection uint64) error {
 	if err := l.recentFailure(); err != nil {
 		return err
 	}
-	result, err := l.send(l.command(identityCommand))
+	result, err := l.sendTest(identityCommand)
 	if err != nil {
 		return err
 	}
@@ -83,11 +101,11 @@ func (l *vmLogin) identify(connection uint64) error {
 	if err != nil {
 		return l.fail(Errorf(show.Unsupported, "the destination cannot be identified: %s", cmp.Or(FirstLine(result.Stderr), err.Error())), 0)
 	}
-	if err := id.mismatch(cmp.Or(l.s.Last(), &Inventory{}), l.vm); err != nil {
+	if err := id.mismatch(l.s.Directory().AllGuests(), l.vm); err != nil {
 		return l.fail(err, 0)
 	}
 	if l.host.Become == allowlist.Sudo {
-		if _, err := l.send(l.command(rootTestCommand)); err != nil {
+		if _, err := l.sendTest(rootTestCommand); err != nil {
 			return err
 		}
 	}
@@ -100,8 +118,8 @@ func (l *vmLogin) identify(connection uint64) error {
 
 // recentFailure returns the failure that keeps the call from trying the login, or nil.
 func (l *vmLogin) recentFailure() error {
-	isSpare := l.vm.HasAgent() && !l.s.agentFailure(l.vm).Load()
-	if err := l.state.recentFailure(l.s.callNumber(), isSpare); err != nil {
+	isSpare := l.vm.HasAgent() && !l.agentFailed().Load()
+	if err := l.state.recentFailure(l.s.Reuse().CallNumber(), isSpare); err != nil {
 		return err
 	}
 	log, login, sudo := l.s.rejectionsOf(l.host), loginRetries, sudoRetries
@@ -120,19 +138,30 @@ func (l *vmLogin) recentFailure() error {
 
 // isDockerHost reports whether the login is that of an entry of docker_hosts.
 func (l *vmLogin) isDockerHost() bool {
-	route := l.vm.route()
-	return route != nil && route.dockerHost != nil && route.Destination == l.host.Target.Name
+	route := l.vm.SSH
+	return route != nil && route.DockerHost != nil && route.Destination == l.host.Target.Name
 }
 
-// command returns a command whose only parameter, if any, is the VMID.
-func (l *vmLogin) command(id string) allowlist.Command {
-	form := allowlist.ByID(id)
-	var values []string
-	if form.EntersGuest() {
-		values = []string{strconv.Itoa(l.vm.VMID)}
+// admitOwn admits a command that the login itself needs, whose only parameter, if any, is the VMID. e is the
+// VM's node, or nil for a command without a precondition.
+func (l *vmLogin) admitOwn(e *Entry, id string) (admitted, error) {
+	r := request{entry: e, vm: l.VMRoutes, form: allowlist.ByID(id)}
+	if e == nil {
+		r.entry = &Entry{Role: r.form.Role}
 	}
-	c, _ := allowlist.Check(form.Role, form.Words(values...)...) // transport refuses the zero Command
-	return c
+	if r.form.EntersGuest() {
+		r.values = []string{strconv.Itoa(l.vm.VMID)}
+	}
+	return l.s.admit(l.s.asked(l.s.Ctx, r.entry), r)
+}
+
+// sendTest sends a command that tests the login.
+func (l *vmLogin) sendTest(id string) (transport.Result, error) {
+	c, err := l.admitOwn(nil, id)
+	if err != nil {
+		return transport.Result{}, err
+	}
+	return l.send(c)
 }
 
 func (l *vmLogin) isRoot() bool {
@@ -140,19 +169,23 @@ func (l *vmLogin) isRoot() bool {
 }
 
 // answer returns what the guest agent would have replied to a command.
-func (l *vmLogin) answer(c allowlist.Command) (transport.Result, error) {
-	if c.NeedsLogAccess() && l.vm.route().withoutLogs {
+func (l *vmLogin) answer(e *Entry, c admitted) (transport.Result, error) {
+	if c.NeedsLogAccess() && l.vm.SSH.WithoutLogs {
 		return transport.Result{}, errWithoutLogs
 	}
 	if substitute, ok := agentSubstitutes[c.ID()]; ok {
-		result, err := l.runWhole(l.command(substitute.command))
+		own, err := l.admitOwn(e, substitute.command)
+		if err != nil {
+			return transport.Result{}, err
+		}
+		result, err := l.runWhole(own)
 		if err != nil {
 			return result, err
 		}
 		stdout, err := substitute.convert(result)
 		return transport.Result{Stdout: stdout, Elapsed: result.Elapsed}, err
 	}
-	request := agentRequest{command: commandKey(c.ID(), c.InVM(l.vm.VMID)), call: l.s.callNumber()}
+	request := agentRequest{command: commandKey(c.ID(), c.InVM(l.vm.VMID)), call: l.s.Reuse().CallNumber()}
 	if failure, found := l.state.slow.recentFailure(request); found {
 		return failure.out.Result, nil
 	}
@@ -160,7 +193,7 @@ func (l *vmLogin) answer(c allowlist.Command) (transport.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	reply := Output{Result: asGuestExec(c, l.vm.VMID, result)}
+	reply := Output{Result: asGuestExec(c.Command, l.vm.VMID, result)}
 	if isStillRunning(reply) {
 		l.state.slow.noteSlowCommand(request, reply)
 	}
@@ -168,7 +201,7 @@ func (l *vmLogin) answer(c allowlist.Command) (transport.Result, error) {
 }
 
 // runWhole is run, but returns errNeedsRoot instead of less than root would get.
-func (l *vmLogin) runWhole(c allowlist.Command) (transport.Result, error) {
+func (l *vmLogin) runWhole(c admitted) (transport.Result, error) {
 	if l.isRoot() || c.Form().Is(allowlist.MarksDenied) {
 		return l.run(c)
 	}
@@ -183,7 +216,7 @@ func (l *vmLogin) runWhole(c allowlist.Command) (transport.Result, error) {
 }
 
 // run returns a command's result only if it comes from the VM. The pool may have reconnected.
-func (l *vmLogin) run(c allowlist.Command) (transport.Result, error) {
+func (l *vmLogin) run(c admitted) (transport.Result, error) {
 	result, err := l.send(c)
 	if err == nil {
 		err = l.identify(result.Connection)
@@ -194,7 +227,7 @@ func (l *vmLogin) run(c allowlist.Command) (transport.Result, error) {
 	return result, nil
 }
 
-func (l *vmLogin) send(c allowlist.Command) (transport.Result, error) {
+func (l *vmLogin) send(c admitted) (transport.Result, error) {
 	began := time.Now()
 	ctx, giveUp := context.WithCancelCause(l.s.asked(l.s.Ctx, &Entry{}))
 	defer giveUp(nil)
@@ -202,11 +235,11 @@ func (l *vmLogin) send(c allowlist.Command) (transport.Result, error) {
 		const usualReply = 2 * time.Second
 		defer time.AfterFunc(usualReply, func() { l.giveUpIfDead(ctx, giveUp) }).Stop()
 	}
-	result, err := l.s.sendToLogin(ctx, l, c)
+	result, err := l.s.runOnHost(ctx, l.host, c)
 	if err != nil {
 		return result, l.fail(cmp.Or(context.Cause(ctx), err), time.Since(began))
 	}
-	return result, l.refusal(c, result)
+	return result, l.refusal(c.Command, result)
 }
 
 // giveUpIfDead tells a dead connection from a slow command. The pool's keepalives would leave the
@@ -217,7 +250,11 @@ func (l *vmLogin) giveUpIfDead(command context.Context, giveUp context.CancelCau
 	// It outlives the command, since the pool distrusts a connection after a cancelled session.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(command), max(l.host.ConnectTimeout, leastPatience))
 	defer cancel()
-	if _, err := l.s.sendToLogin(ctx, l, l.command("probe")); err != nil && ctx.Err() != nil {
+	probe, err := l.admitOwn(nil, "probe")
+	if err != nil {
+		return
+	}
+	if _, err := l.s.runOnHost(ctx, l.host, probe); err != nil && ctx.Err() != nil {
 		giveUp(silence)
 	}
 }
@@ -260,7 +297,7 @@ var missingWrapper = regexp.MustCompile(`.(/usr/sbin/qm|/usr/bin/env|/usr/bin/ti
 // fail keeps further commands off the route, unless the call itself has ended.
 func (l *vmLogin) fail(err error, waited time.Duration) error {
 	if l.s.Ctx.Err() == nil {
-		l.state.noteFailure(AsError(err), l.s.callNumber(), waited)
+		l.state.noteFailure(AsError(err), l.s.Reuse().CallNumber(), waited)
 	}
 	return err
 }
@@ -275,25 +312,33 @@ type VMAccess struct {
 	Err error
 }
 
-// AccessTo tries the destination of a running VM, even if it has just failed.
-func (s *Session) AccessTo(p *Place) VMAccess {
-	if !s.triesSSH(p) {
+// TryDestination tries the destination of a running VM, even if it has just failed.
+func (v *VMRoutes) TryDestination() VMAccess {
+	if !v.TriesSSH() {
 		return VMAccess{}
 	}
-	host, err := s.hostOfVM(p)
+	host, err := v.SSHHost()
 	if err != nil {
-		return VMAccess{Destination: p.route().Destination, Err: err}
+		return VMAccess{Destination: v.vm.SSH.Destination, Err: err}
 	}
-	return s.TryVM(p, host)
+	return v.TryHost(host)
 }
 
-// TryVM is [Session.AccessTo] for a destination that need not be in the profile.
-func (s *Session) TryVM(p *Place, host *transport.Host) VMAccess {
-	login := s.newLogin(p, *host)
+// TryHost is [VMRoutes.TryDestination] for a destination that need not be in the profile.
+func (v *VMRoutes) TryHost(host *transport.Host) VMAccess {
+	login := v.newLogin(*host)
 	login.state.forgetFailure()
 	err := login.identify(anyConnection)
 	if err == nil {
-		_, err = login.run(login.command(rootTestCommand))
+		err = login.testRoot()
 	}
 	return VMAccess{Destination: host.Target.Name, Root: login.isRoot(), Err: err}
+}
+
+func (l *vmLogin) testRoot() error {
+	c, err := l.admitOwn(nil, rootTestCommand)
+	if err == nil {
+		_, err = l.run(c)
+	}
+	return err
 }

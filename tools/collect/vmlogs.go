@@ -78,7 +78,7 @@ func (s *Session) tailCommand(p *DockerPlace, command LogCommand) (id string, li
 		kB := min(replyKB/(usualFiles+len(runtimes.Running)+podLogCount(runtimes)), longestKB)
 		return fileTailsCommand, []int{1000 * max(kB, 1), 1000 * max(kB/10, 1)}
 	case DockerLog:
-		if _, ok := s.root().bundled.Load(dockerUnitSeen{p.Entry, p.Vmid()}); ok {
+		if s.hasDockerUnit(p) {
 			return "qemu-docker-logs-tail", lines
 		}
 	}
@@ -149,7 +149,7 @@ func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) 
 
 // readLogInVM is runInVM for output that is of use even if it is cut.
 func (s *Session) readLogInVM(p *DockerPlace, id string, values []string) (Output, error) {
-	out, trouble, err := s.askVM(p.Entry, p.Guest, id, values...)
+	out, trouble, err := p.Guest.Routes(s).Ask(p.Entry, id, values...)
 	inner := Output{Form: out.Form, Root: true}
 	if err == nil {
 		err = slowCommandError(out)

@@ -21,7 +21,7 @@ const (
 // VMOverview returns what a scan learns about a VM while it looks for container runtimes, so it
 // costs no further Perl start. It is the zero value if the VM could not be searched.
 func (s *Session) VMOverview(e *Entry, p *Place) parse.VMOverview {
-	if _, reason := p.Unreadable(); reason != "" || runsWindows(p) || !s.Whole {
+	if _, reason := p.Unreadable(); reason != "" || p.RunsWindows() || !s.Whole {
 		return parse.VMOverview{}
 	}
 	search, _ := s.searchVM(placeAt(e, p)) // the container checks report the failure
@@ -30,7 +30,6 @@ func (s *Session) VMOverview(e *Entry, p *Place) parse.VMOverview {
 
 // A vmSearch is the output of the one command that searches a VM's /proc and /etc.
 type vmSearch struct {
-	command  string
 	overview parse.VMOverview
 	proc     procfs.Snapshot
 	procErr  error // why only the overview was read
@@ -53,10 +52,10 @@ func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
 // searchOverSSH returns the zero value if the survey is needed, which also deals with any failure. A recording
 // must hold the survey, and an alert is resolved by the commands that raised it, on whichever route.
 func (s *Session) searchOverSSH(p *DockerPlace) vmSearch {
-	if s.Via != nil || s.root().traced || s.root().WantsFresh || s.skipsGNUSearch(p) || !s.ReadsOverSSH(p.Guest) {
+	if s.Via != nil || s.Grades().IsTraced() || s.root().WantsFresh || s.skipsGNUSearch(p) || !p.Guest.Routes(s).ReadsOverSSH() {
 		return vmSearch{}
 	}
-	if login, err := s.logIn(p.Guest); err != nil || !login.isRoot() { // each part would go to the agent
+	if isRoot, _ := p.Guest.Routes(s).LogIn(); !isRoot { // each part would go to the agent
 		return vmSearch{}
 	}
 	out, err := s.runInVM(p, processesCommand, []string{p.Vmid()})
@@ -67,7 +66,7 @@ func (s *Session) searchOverSSH(p *DockerPlace) vmSearch {
 	if err != nil || search.procErr != nil || len(search.proc.Processes) == 0 {
 		return vmSearch{}
 	}
-	s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true) // a wrong guess costs one request
+	s.noteDockerUnit(p) // a wrong guess costs one request
 	search.isInParts = true
 	return search
 }
@@ -135,13 +134,13 @@ func (s *Session) searchWithGrep(p *DockerPlace, socketsErr error) (vmSearch, er
 }
 
 func (s *Session) parseSearch(p *DockerPlace, out Output) (vmSearch, error) {
-	p.Entry.agent(p.Guest.VMID).noProcessList.Store(out.Exit != 0 && len(out.Stdout) == 0)
-	overview, notes, err := parse.ParseVMOverview(out.Stdout)
+	toolsOf(p.Entry, p.Guest).noProcessList.Store(out.Exit != 0 && len(out.Stdout) == 0)
+	overview, notes, err := ParseOverview(s, out.Stdout)
 	if err != nil {
 		return vmSearch{}, Unread(out.Form.ID, err)
 	}
 	s.Notes(p.Guest.Node, out.Form.ID, notes)
-	search := vmSearch{command: out.Form.ID, overview: overview}
+	search := vmSearch{overview: overview}
 	search.proc, _, search.procErr = procfs.Parse(out.Stdout)
 	return search, nil
 }
@@ -185,7 +184,7 @@ func (s *Session) processesFrom(searchVM func(*DockerPlace) (vmSearch, error), e
 	if _, reason := p.Unreadable(); reason != "" {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), reason)
 	}
-	if runsWindows(p) {
+	if p.RunsWindows() {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), windowsOS)
 	}
 	search, err := searchVM(placeAt(e, p))
@@ -212,6 +211,5 @@ func (s *Session) runtimesFromOverview(p *DockerPlace) (parse.Runtimes, error) {
 	case overview.Runtimes.Docker == parse.CannotTell:
 		return s.lookAtSockets(p)
 	}
-	s.sawRuntimes(p.Entry, search.command, p.Vmid(), overview.Runtimes)
 	return overview.Runtimes, nil
 }

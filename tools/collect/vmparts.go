@@ -14,7 +14,7 @@ const containerSocketsCommand = "qemu-container-sockets"
 // needsOnlyRuntimes reports whether a call can leave out a VM's processes when it looks for containers. A scan
 // reads them anyway, and a recording must hold the survey.
 func (s *Session) needsOnlyRuntimes(p *Place) bool {
-	return !s.Whole && s.Via == nil && s.ReadsOverSSH(p)
+	return !s.Whole && s.Via == nil && p.Routes(s).ReadsOverSSH()
 }
 
 // vmContainerSockets is [Session.ContainerSockets] for the containers in a VM.

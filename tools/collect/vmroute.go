@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"pvelens/allowlist"
-	"pvelens/profiles"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -16,204 +15,173 @@ import (
 // This file decides whether a VM is read over its own SSH or through its guest agent. The reply
 // has the agent's format either way, so that no parser, check or recording knows the route.
 
-// A vmRoute is the SSH destination that the owner has given for a VM.
-type vmRoute struct {
-	profiles.VM
-	dockerHost  *Entry // set if the destination is an entry of docker_hosts
-	withoutLogs bool
-	isReplayed  bool // a recording holds its replies as those of the node
+// VMRoutes are the ways into one VM: its own SSH, and its guest agent.
+type VMRoutes struct {
+	s  *Session
+	vm Guest
 }
 
-func (s *Session) findRoutes(inv *Inventory) {
-	for _, c := range inv.Clusters {
-		c.routes = map[int]*vmRoute{}
-		for _, listed := range s.Profile.VMs {
-			if vm, ok := s.Profile.VM(c.NameInProfile(), listed.VMID); ok {
-				c.routes[vm.VMID] = &vmRoute{VM: vm, isReplayed: s.VMHost == nil}
+// RoutesTo returns the ways into a VM. It sends nothing.
+func (s *Session) RoutesTo(vm Guest) *VMRoutes { return &VMRoutes{s, vm} }
+
+// Ask sends a command to a VM that may be asked, and says what trouble its agent had. e is its node.
+func (v *VMRoutes) Ask(e *Entry, id string, values ...string) (Output, parse.Trouble, error) {
+	return v.AskInBundle(e, nil, id, values...)
+}
+
+// A Bundle is a command that prints the output of another, and more.
+type Bundle struct {
+	ID     string
+	Values []string
+	// Accepts reports whether the reply will do. If not, the other command is sent.
+	Accepts func(Output, error) bool
+}
+
+// AskInBundle is [VMRoutes.Ask], but tries a bundle first unless that is nil.
+func (v *VMRoutes) AskInBundle(e *Entry, b *Bundle, id string, values ...string) (Output, parse.Trouble, error) {
+	q, form := questionOf(e, id, values), allowlist.ByID(id)
+	out, err := v.s.reuseOrSend(q, form, func() (Output, error) {
+		if b != nil {
+			if out, err := v.s.send(v.s.Ctx, request{e, v, allowlist.ByID(b.ID), b.Values}); b.Accepts(out, err) {
+				out.Form = form
+				return out, err
 			}
 		}
+		return v.s.send(v.s.Ctx, request{e, v, form, values})
+	})
+	if out.routeNote != nil {
+		v.s.root().Note("", out.routeNote)
 	}
-}
-
-// NameInProfile is how a key of vms names the cluster: a node outside any has its own name.
-func (c *Cluster) NameInProfile() string {
-	if c.Lone {
-		return c.Server.Node()
+	v.s.Grades().RecordOutput(q, out, err)
+	trouble := troubleOfReply(out, err)
+	if trouble == parse.NoTrouble {
+		v.s.noteLook(e, id, values, out.Stdout)
 	}
-	return c.Name
+	return out, trouble, err
 }
 
-// routeThrough makes a Docker host the route of a VM, unless the profile gives it another.
-func (c *Cluster) routeThrough(vmid int, dockerHost *Entry, allowsLogs bool) {
-	if c.routes[vmid] == nil {
-		c.routes[vmid] = &vmRoute{VM: profiles.VM{VMID: vmid, Destination: dockerHost.Dest}, dockerHost: dockerHost, withoutLogs: !allowsLogs}
-	}
-}
-
-// VMsWithSSH returns the VMs that have an SSH destination.
-func (inv *Inventory) VMsWithSSH() (vms []*Place) {
-	for _, c := range inv.Clusters {
-		if len(c.routes) > 0 {
-			vms = append(vms, show.Only(inv.Places(c), func(p *Place) bool { return p.route() != nil })...)
-		}
-	}
-	return vms
-}
-
-func (p *Place) route() *vmRoute {
-	if p.Type != "qemu" || p.In == nil {
-		return nil
-	}
-	return p.In.routes[p.VMID]
-}
-
-// Unreadable says why no command may be run in a running VM by any route, or returns "".
-func (p *Place) Unreadable() (status, reason string) {
-	status, reason = AgentAllowed(p.Config)
-	switch {
-	case p.route() == nil, runsWindows(p):
-	case status == model.PlaceAgentOff:
-		return "", ""
-	case status == model.PlaceLocked: // its filesystems may be frozen, which blocks a login
-		reason = "the VM is locked (" + show.ID(p.Config.Current.Lock) + "), and is not inspected meanwhile"
-	}
-	return status, reason
-}
-
-// HasAgent reports whether a VM's configuration permits commands through its guest agent.
-func (p *Place) HasAgent() bool {
-	status, _ := AgentAllowed(p.Config)
-	return status == ""
-}
-
-// triesSSH is false below the access level guests, so that nothing connects to them.
-func (s *Session) triesSSH(p *Place) bool {
-	route := p.route()
-	return route != nil && !route.isReplayed && !runsWindows(p) && s.permitsOwnSSH()
+// TriesSSH is false below the access level guests, so that nothing connects to them.
+func (v *VMRoutes) TriesSSH() bool {
+	return v.vm.SSH != nil && !v.vm.SSH.IsReplayed && !v.vm.RunsWindows() && v.s.permitsOwnSSH()
 }
 
 // ReadsOverSSH reports whether a VM's destination has proved to be that VM, and has not failed since.
 // Callers may use it to order their reads, but never to decide a fact.
-func (s *Session) ReadsOverSSH(p *Place) bool {
-	if status, _ := p.Unreadable(); !s.triesSSH(p) || status != "" || p.Status != model.Running && p.Status != model.Unknown {
+func (v *VMRoutes) ReadsOverSSH() bool {
+	if status, _ := v.vm.Unreadable(); !v.TriesSSH() || status != "" || v.vm.Status != model.Running && v.vm.Status != model.Unknown {
 		return false
 	}
-	_, err := s.logIn(p)
+	_, err := v.logIn()
 	return err == nil
 }
 
-// sendToVM sends a command that is written for the guest agent by the best route.
-func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
-	if !s.triesSSH(p) {
-		out, err := s.sendToAgent(e, p, form, values)
-		if hasFailed := err != nil || out.Exit != 0; hasFailed && p.route() != nil && !s.permitsOwnSSH() {
-			s.excludeOwnSSH()
+// send takes a command that is written for the guest agent by the best route.
+func (v *VMRoutes) send(e *Entry, c admitted) (Output, error) {
+	if !v.TriesSSH() {
+		out, err := v.sendToAgent(e, c)
+		if hasFailed := err != nil || out.Exit != 0; hasFailed && v.vm.SSH != nil && !v.s.permitsOwnSSH() {
+			v.s.excludeOwnSSH()
 		}
 		return out, err
 	}
-	c, err := s.admit(s.asked(s.Ctx, e), e, form, values)
-	if err != nil {
-		return Output{}, err
-	}
-	s.announce(e, c)
-	result, err := s.askLogin(p, c)
+	v.s.announce(e, c.Command)
+	result, err := v.askLogin(e, c)
 	switch {
 	case err == nil:
-		return s.deliverFromVM(e, c, result)
-	case s.Ctx.Err() != nil:
-		return Output{Form: form}, sshError{context.Cause(s.Ctx)} // the agent may have used up the time
+		return v.deliver(e, c, result)
+	case v.s.Ctx.Err() != nil:
+		return Output{Form: c.Form()}, sshError{context.Cause(v.s.Ctx)} // the agent may have used up the time
 	case CauseOf(err) == show.CauseNotAllowed:
-		return Output{Form: form}, err
-	case c.NeedsLogAccess() && s.hasGate(p): // which decides about the VM's logs, even if it cannot be asked
-		return Output{Form: form}, s.Refused(sshFailure(p, err))
+		return Output{Form: c.Form()}, err
+	case c.NeedsLogAccess() && v.hasGate(): // which decides about the VM's logs, even if it cannot be asked
+		return Output{Form: c.Form()}, v.s.Refused(v.sshFailure(err))
 	}
-	out, err := s.fallBack(e, p, c, values, err)
-	return out, s.Refused(err)
+	out, err := v.fallBack(e, c, err)
+	return out, v.s.Refused(err)
 }
 
-func (s *Session) askLogin(p *Place, c allowlist.Command) (transport.Result, error) {
-	login, err := s.logIn(p)
+func (v *VMRoutes) askLogin(e *Entry, c admitted) (transport.Result, error) {
+	login, err := v.logIn()
 	if err != nil {
 		return transport.Result{}, err
 	}
-	return login.answer(c)
+	return login.answer(e, c)
 }
 
-// agentFailure is set once a VM's agent has failed in this call, which makes SSH its only route.
-func (s *Session) agentFailure(p *Place) *atomic.Bool {
+// agentFailed is set once the agent has failed in this call, which makes SSH the only route.
+func (v *VMRoutes) agentFailed() *atomic.Bool {
 	type key struct{ subject string }
-	flag, _ := s.root().once.LoadOrStore(key{p.Subject()}, new(atomic.Bool))
-	return flag.(*atomic.Bool)
+	return KeptFor[atomic.Bool](v.s.Cache(), key{v.vm.Subject()})
 }
 
-func (s *Session) hasGate(p *Place) bool {
-	host, err := s.hostOfVM(p)
+func (v *VMRoutes) hasGate() bool {
+	host, err := v.SSHHost()
 	return err == nil && host.Become == allowlist.ViaGate
 }
 
 // fallBack asks the guest agent for what SSH could not read.
-func (s *Session) fallBack(e *Entry, p *Place, c allowlist.Command, values []string, sshErr error) (Output, error) {
-	route, needsRoot := p.route(), errors.Is(sshErr, errNeedsRoot)
-	if p.HasAgent() {
-		out, err := s.sendToAgent(e, p, c.Form(), values)
+func (v *VMRoutes) fallBack(e *Entry, c admitted, sshErr error) (Output, error) {
+	route, needsRoot := v.vm.SSH, errors.Is(sshErr, errNeedsRoot)
+	if v.vm.HasAgent() {
+		out, err := v.sendToAgent(e, c)
 		trouble := troubleOfReply(out, err)
 		hasAnswered := err == nil && (trouble == parse.NoTrouble || trouble == parse.NoProgram)
 		if !hasAnswered && !CauseOf(sshErr).IsLimit() && !Unavailable(err) {
-			s.agentFailure(p).Store(true) // SSH may have been skipped in favour of the agent
-			if result, err := s.askLogin(p, c); err == nil {
-				return s.deliverFromVM(e, c, result)
+			v.agentFailed().Store(true) // SSH may have been skipped in favour of the agent
+			if result, err := v.askLogin(e, c); err == nil {
+				return v.deliver(e, c, result)
 			}
 		}
 		switch {
-		case s.isUselessAgent(e, p, trouble):
-		case route.dockerHost != nil && CauseOf(sshErr).IsLimit(): // the owner expects no more of it
+		case v.IsUselessAgent(e, trouble):
+		case route.DockerHost != nil && CauseOf(sshErr).IsLimit(): // the owner expects no more of it
 			return out, err
 		case hasAnswered:
-			out.routeNote = routeNote(p, "was read through its guest agent instead of", sshErr)
+			out.routeNote = v.routeNote("was read through its guest agent instead of", sshErr)
 			return out, nil
 		default:
-			out.routeNote = routeNote(p, "could not be read over", s.Refused(sshErr))
+			out.routeNote = v.routeNote("could not be read over", v.s.Refused(sshErr))
 			return out, err
 		}
 	}
 	if needsRoot && c.Form().Is(allowlist.PartialWithoutRoot) {
-		return s.readPartially(e, p, c)
+		return v.readPartially(e, c)
 	}
-	return Output{Form: c.Form()}, sshFailure(p, sshErr)
+	return Output{Form: c.Form()}, v.sshFailure(sshErr)
 }
 
-// isUselessAgent reports whether an agent's trouble is permanent, so that SSH is the only route.
-func (s *Session) isUselessAgent(e *Entry, p *Place, trouble parse.Trouble) bool {
+// IsUselessAgent reports whether an agent's trouble is permanent, so that SSH is the only route.
+func (v *VMRoutes) IsUselessAgent(e *Entry, trouble parse.Trouble) bool {
 	return trouble == parse.AgentOff || trouble == parse.AgentBlocked || trouble == parse.AgentUnsupported ||
-		trouble == parse.AgentSilent && !s.AgentWorked(e, p)
+		trouble == parse.AgentSilent && !v.AgentWorked(e)
 }
 
 // readPartially lists as much of a VM's processes as a login without root can see.
-func (s *Session) readPartially(e *Entry, p *Place, c allowlist.Command) (Output, error) {
-	login, err := s.logIn(p)
+func (v *VMRoutes) readPartially(e *Entry, c admitted) (Output, error) {
+	login, err := v.logIn()
 	var result transport.Result
 	if err == nil {
 		result, err = login.run(c)
 	}
 	if err != nil {
-		return Output{Form: c.Form()}, sshFailure(p, err)
+		return Output{Form: c.Form()}, v.sshFailure(err)
 	}
-	out, err := s.deliverFromVM(e, c, asGuestExec(c, p.VMID, result))
-	out.routeNote = routeNote(p, "does not show which service owns a port over", errNeedsRoot)
+	out, err := v.deliver(e, c, asGuestExec(c.Command, v.vm.VMID, result))
+	out.routeNote = v.routeNote("does not show which service owns a port over", errNeedsRoot)
 	return out, err
 }
 
-// deliverFromVM treats a result as one that the node has sent.
-func (s *Session) deliverFromVM(e *Entry, c allowlist.Command, result transport.Result) (Output, error) {
-	node, err := s.HostOf(s.Ctx, e)
+// deliver treats a result as one that the node has sent.
+func (v *VMRoutes) deliver(e *Entry, c admitted, result transport.Result) (Output, error) {
+	node, err := v.s.HostOf(v.s.Ctx, e)
 	if err != nil {
 		return Output{}, err
 	}
-	return s.deliver(s.Ctx, e, node, c, func() (transport.Result, error) { return result, nil })
+	return v.s.deliver(v.s.Ctx, e, node, c.Command, func() (transport.Result, error) { return result, nil })
 }
 
-func routeNote(p *Place, what string, sshErr error) *Error {
-	note := Wrapf(sshErr, "%s %s SSH (%s)", p.Who(), what, p.route().Destination).About(p.Subject()).WithCause(show.CauseVMSSH)
+func (v *VMRoutes) routeNote(what string, sshErr error) *Error {
+	note := Wrapf(sshErr, "%s %s SSH (%s)", v.vm.Who(), what, v.vm.SSH.Destination).About(v.vm.Subject()).WithCause(show.CauseVMSSH)
 	note.Node = ""
 	return note
 }
@@ -224,35 +192,14 @@ type sshError struct{ error }
 
 func (e sshError) Unwrap() error { return e.error }
 
-func sshFailure(p *Place, sshErr error) error {
+func (v *VMRoutes) sshFailure(sshErr error) error {
 	if Unavailable(sshErr) { // its cause stands
 		return sshErr
 	}
-	failure := Wrapf(sshErr, "SSH to %s", p.route().Destination).About(p.Subject())
+	failure := Wrapf(sshErr, "SSH to %s", v.vm.SSH.Destination).About(v.vm.Subject())
 	failure.Node, failure.Cause = "", ""
-	if isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin; isBooting || CauseOf(sshErr).IsLimit() {
+	if v.vm.isBooting() || CauseOf(sshErr).IsLimit() {
 		failure.Cause = show.CauseNotInspectable
 	}
 	return sshError{failure}
-}
-
-// agentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
-// shutdowns still need it. With trustsProcess, an agent whose process runs is not asked.
-func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.Trouble {
-	if !p.HasAgent() || !s.ReadsOverSSH(p) {
-		return parse.NoTrouble
-	}
-	if trustsProcess {
-		search, _ := s.searchVM(placeAt(e, p)) // after a failure, the agent is asked
-		for _, process := range search.proc.Processes {
-			if process.Name == "qemu-ga" {
-				return parse.NoTrouble
-			}
-		}
-	}
-	trouble, _ := cached(s, question{e: e, form: "agent state", values: p.Subject()}, func() (parse.Trouble, error) {
-		values := []string{p.Node, placeAt(e, p).Vmid()}
-		return troubleOfReply(s.sendToAgent(e, p, allowlist.ByID(agentFilesystemsCommand), values)), nil
-	})
-	return trouble
 }

@@ -41,17 +41,17 @@ type routeFailure struct {
 }
 
 // routeStateOf starts afresh if the login or the VM's network devices change.
-func (s *Session) routeStateOf(p *Place, host *transport.Host) *routeState {
+func (v *VMRoutes) routeStateOf(host *transport.Host) *routeState {
 	t := host.Target
-	key := sha256.Sum256(fmt.Appendln(nil, p.In.Name, p.VMID, configuredMACs(p), t.Name, t.User, t.HostName, t.Port, host.Become))
-	known, ok := s.routeStates.Load(key)
+	key := sha256.Sum256(fmt.Appendln(nil, v.vm.ClusterName, v.vm.VMID, v.vm.MACs(), t.Name, t.User, t.HostName, t.Port, host.Become))
+	known, ok := v.s.routeStates.Load(key)
 	if !ok {
-		state := &routeState{vmid: p.VMID}
-		if s.History != "" {
-			state.file = filepath.Join(s.History, fmt.Sprintf("ssh-%d-%x.json", p.VMID, key[:6]))
+		state := &routeState{vmid: v.vm.VMID}
+		if v.s.History != "" {
+			state.file = filepath.Join(v.s.History, fmt.Sprintf("ssh-%d-%x.json", v.vm.VMID, key[:6]))
 			_ = statefile.ReadJSON(state.file, statefile.LargestCache, &state.failure) // losing it costs one wait
 		}
-		known, _ = s.routeStates.LoadOrStore(key, state)
+		known, _ = v.s.routeStates.LoadOrStore(key, state)
 	}
 	return known.(*routeState)
 }

@@ -156,7 +156,7 @@ func (m *monitor) startDiagnosis(due []inquiry) {
 	m.running = append(m.running, d)
 	m.start(ctx, func(j job) {
 		defer ReleaseMemory()
-		j.fleet.Pool.ResetBackoff()
+		j.fleet.Connections.ResetBackoff()
 		j.withSession(j.ctx, func(s *collect.Session) {
 			s.UseDeepDeadline()
 			if p := openPaths(s); p == nil {

@@ -81,7 +81,7 @@ func (m *monitor) checkNodes(details collect.Need) {
 	m.nodesCheckedAt, m.isCheckingNodes = began, true
 	m.start(m.awake, func(j job) {
 		if details != 0 {
-			j.fleet.Pool.ResetBackoff()
+			j.fleet.Connections.ResetBackoff()
 		}
 		j.withSession(j.ctx, func(s *collect.Session) {
 			inv, _ := s.InventoryIfAny(details) // without one, all destinations are absent

@@ -72,7 +72,7 @@ func (w Watcher) scanWithRetry(ctx context.Context, f *collect.Fleet, r scanRequ
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		f.Pool.ResetBackoff()
+		f.Connections.ResetBackoff()
 	}
 	return w.scan(ctx, deep || unconfirmed, r)
 }

@@ -89,7 +89,7 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 		defer ReleaseMemory()
 		j = m.followProfile(j, isFirst)
 		j.withSession(j.ctx, j.patrol.Save)
-		j.fleet.Pool.ResetBackoff()
+		j.fleet.Connections.ResetBackoff()
 		var own sitesOfScan
 		request := scanRequest{before: history.Folder(j.fleet.History).Last(), mayBeDeep: mayBeDeep}
 		request.use = func(s *collect.Session, result *scan.Result, out *scanned) {

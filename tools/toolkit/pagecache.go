@@ -27,7 +27,7 @@ type PageOwner struct {
 
 // PageOwnerOf identifies the caller of a session.
 func PageOwnerOf(s *collect.Session) PageOwner {
-	logs := s.LogAccess()
+	logs := s.Logs().Access()
 	return PageOwner{
 		fleet:            s.Fleet,
 		client:           collect.Client(s.Caller),

@@ -72,7 +72,7 @@ func checkGuestResponsive(t *Target) []*judge.Finding {
 	if guest.Config.Current.AgentEnabled() {
 		t.Miss(err)
 	}
-	if err == nil && t.Session.ReadsOverSSH(t.Place) && wasUnresponsive(t) {
+	if err == nil && t.Place.Routes(t.Session).ReadsOverSSH() && wasUnresponsive(t) {
 		guest.AgentState = askAgent(t)
 	}
 	if guest.AgentState == parse.AgentFrozen {
@@ -81,7 +81,7 @@ func checkGuestResponsive(t *Target) []*judge.Finding {
 	if !guest.MayHang() {
 		return nil
 	}
-	guest.AgentWorked = guest.AgentUnresponsive() && t.Session.AgentWorked(t.Entry, t.Place)
+	guest.AgentWorked = guest.AgentUnresponsive() && t.Place.Routes(t.Session).AgentWorked(t.Entry)
 	return t.Judge.VMResponsiveness(guest, lastDay(t, "GUEST_FROZEN"))
 }
 

@@ -212,7 +212,7 @@ func (b *Book) view(a netip.Addr) model.AddressView {
 }
 
 func (b *Book) holdersOf(a netip.Addr) []model.Holder {
-	holders := slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun))
+	holders := slices.Concat(b.holders[a], b.recalled[a], collect.SightingsOf(b.s.Fleet).Of(a, b.s.Begun))
 	if file := b.inFiles[a]; file != "" && len(holders) == 0 { // files also name the addresses of other machines
 		return []model.Holder{{Detail: file, Source: sourceDocker, Address: a}}
 	}

@@ -90,7 +90,7 @@ func (b *Book) withLastUse(v model.AddressView) []model.Holder {
 // rememberInProcess keeps sightings in memory if the address directory is not saved to disk.
 func (b *Book) rememberInProcess(holders []model.Holder) {
 	if !b.directory.IsKept() {
-		b.s.Sightings.Remember(b.s.Begun, holders)
+		collect.SightingsOf(b.s.Fleet).Remember(b.s.Begun, holders)
 	}
 }
 

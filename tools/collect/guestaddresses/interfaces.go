@@ -69,7 +69,7 @@ func (d Directory) AskUnknownVMs(guests []*collect.Place) {
 		}
 		listed := d.Listed(p)
 		hasOnlyPassedCard := len(listed.Addresses) == 0 && slices.ContainsFunc(p.Config.Current.Devices, isPassedThrough)
-		return (listed.IsUnknown || hasOnlyPassedCard) && !d.s.AgentWasJustSilent(p)
+		return (listed.IsUnknown || hasOnlyPassedCard) && !p.Routes(d.s).AgentWasJustSilent()
 	})
 	vms = show.ProblemsFirst(vms, func(p *collect.Place) bool { return !d.WasAsked(p) })
 	collect.Parallel(vms[:min(len(vms), collect.MaxObserved)], func(_ int, p *collect.Place) { d.readInterfacesOnce(p) })

@@ -141,7 +141,7 @@ var failures = []imagetags.Reason{
 
 // lookUp returns the time of the oldest answer, or "" if there was none.
 func lookUp(s *collect.Session, containers []*imageupdates.Container, images []registry.Image) (oldest string) {
-	client := registry.Client{Pool: s.Pool, Cache: registry.CacheBeside(s.History), Now: s.Now, Script: s.Registries}
+	client := registry.Client{Connect: s.Connections.Registry, Cache: registry.CacheBeside(s.History), Now: s.Now, Script: s.Registries}
 	ctx := transport.AskedBy(s.Ctx, transport.Asker{Tool: s.Tool, Client: collect.Client(s.Caller), Profile: s.Profile.Name})
 	for i, verdict := range client.Check(ctx, images) {
 		containers[i].Apply(verdict)

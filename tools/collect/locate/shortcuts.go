@@ -38,7 +38,7 @@ func ContainerInVM(s *collect.Session, inv *collect.Inventory, text string) (Tar
 
 // amongContainers succeeds if match finds exactly one target among the containers of a VM.
 func amongContainers(s *collect.Session, vm *collect.Place, match func(*Machine) []Target) (Target, bool) {
-	if !s.ReadsOverSSH(vm) {
+	if !vm.Routes(s).ReadsOverSSH() {
 		return Target{}, false
 	}
 	s = s.Isolated()
@@ -102,7 +102,7 @@ func OpenFor(s *collect.Session, inv *collect.Inventory, remembered []services.H
 			continue
 		}
 		reads = append(reads, func() {
-			if e, err := vm.In.At(vm.Node); err == nil && s.ReadsOverSSH(vm) {
+			if e, err := vm.In.At(vm.Node); err == nil && vm.Routes(s).ReadsOverSSH() {
 				_, _ = s.Isolated().VMProcesses(e, vm) // entering the VM reports a failure
 			}
 		})

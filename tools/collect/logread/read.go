@@ -301,7 +301,7 @@ func (r *reader) finish() Result {
 	for _, key := range slices.Sorted(maps.Keys(r.logs)) {
 		all = logtext.Merge(all, r.logs[key])
 	}
-	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Pool.IsLocal)
+	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Connections.IsLocal)
 	show.Sort(r.gaps, compareGaps)
 	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered, LostContainer: r.lostContainer}
 	if r.answered {

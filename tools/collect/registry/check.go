@@ -27,7 +27,7 @@ type Image struct {
 
 // A Client asks registries. Its caller must have the owner's permission.
 type Client struct {
-	Pool *transport.Pool
+	Connect func(registry string) *transport.RegistryConn
 	// Cache is a folder that all profiles and processes share; "" is none.
 	Cache string
 	Now   func() time.Time
@@ -126,7 +126,7 @@ func (c Client) ask(ctx context.Context, queries []query) map[string]pause {
 	hosts, repositories := map[string]*host{}, map[string][]query{}
 	for _, q := range queries {
 		if hosts[q.host] == nil {
-			hosts[q.host] = newHost(c.Pool.Registry(q.Registry))
+			hosts[q.host] = newHost(c.Connect(q.Registry))
 		}
 		name := q.host + "/" + q.Repository
 		repositories[name] = append(repositories[name], q)

@@ -169,7 +169,7 @@ func TestScriptsAndRecordingsNeedNoNetwork(t *testing.T) {
 	replay := func(context.Context, *transport.Host, allowlist.Command) (transport.Result, error) {
 		return transport.Result{}, nil
 	}
-	client := Client{Pool: transport.New(transport.Options{Answer: replay}), Now: func() time.Time { return time.Time{} }}
+	client := Client{Connect: transport.New(transport.Options{Answer: replay}).Registry, Now: func() time.Time { return time.Time{} }}
 	for script, want := range map[string]imagetags.Verdict{
 		"":                  {Reason: imagetags.NotRecorded},
 		"other 1.0.0":       {Reason: imagetags.NotPublic},

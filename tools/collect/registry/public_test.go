@@ -29,7 +29,7 @@ func TestPublicRegistries(t *testing.T) {
 			dialer := net.Dialer{Resolver: &net.Resolver{}} // testbed disables the default one
 			pool := transport.New(transport.Options{Audit: audit, Dial: dialer.DialContext})
 			defer pool.Close()
-			got := Client{Pool: pool, Now: time.Now}.Check(t.Context(), []Image{pulled(outdated, digestOf("another image"))})[0]
+			got := Client{Connect: pool.Registry, Now: time.Now}.Check(t.Context(), []Image{pulled(outdated, digestOf("another image"))})[0]
 			t.Logf("%+v after %d requests", got, len(audit.Lines())/2)
 			if !got.Moved || got.SameMajor == "" && got.NewMajor == "" && got.Reason != imagetags.Ambiguous {
 				t.Error("want a moved tag and a newer version")

@@ -96,7 +96,7 @@ func (s *server) checkUntil(ctx context.Context, images ...Image) []imagetags.Ve
 		return new(net.Dialer).DialContext(ctx, network, address)
 	}})
 	defer pool.Close()
-	client := Client{Pool: pool, Cache: s.cache, Now: func() time.Time { return s.now }}
+	client := Client{Connect: pool.Registry, Cache: s.cache, Now: func() time.Time { return s.now }}
 	verdicts := client.Check(transport.AskedBy(ctx, transport.Asker{Tool: "pending_updates"}), images)
 	for i := range verdicts {
 		verdicts[i].CheckedAt = time.Time{}

@@ -26,6 +26,9 @@ var replays sync.Map
 
 // A Cluster is what stands behind an Env.
 type Cluster struct {
+	// Pool answers for its machines.
+	Pool *transport.Pool
+
 	profile *profiles.Profile
 	audit   *transport.Audit
 
@@ -50,7 +53,7 @@ func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *collect.Env
 			ConnectTimeout:    patience, Deadline: patience,
 		},
 	}
-	backend := replay.Backend(sc, c.profile, c.audit, func(ctx context.Context, machine string, asked allowlist.Command, a fixtures.Answer) fixtures.Answer {
+	backend, pool := replay.BackendAndPool(sc, c.profile, c.audit, func(ctx context.Context, machine string, asked allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		c.mu.Lock()
 		c.seen = append(c.seen, Seen{machine, asked})
 		c.mu.Unlock()
@@ -59,12 +62,13 @@ func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *collect.Env
 		}
 		return a
 	})
+	c.Pool = pool
 	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }, Version: "test"}
 	replays.Store(env, c)
 	// A finished test keeps its cleanups, but OnceFunc releases the cluster after the call.
 	t.Cleanup(sync.OnceFunc(func() {
 		replays.Delete(env)
-		_ = backend.Pool.Close()
+		_ = backend.Connections.Close()
 	}))
 	return env
 }

@@ -156,7 +156,7 @@ func (g listedGuest) envWith(t *testing.T, become allowlist.Become, edit func(ma
 		return edit(machine, c, g.spoil(ctx, machine, c, a))
 	}}).Open("") // a replay always opens
 	b, _ := env.Open("")
-	b.Pool, edited.Pool, b.Profile.Become = edited.Pool, b.Pool, string(become)
+	b.Connections, edited.Connections, b.Profile.Become = edited.Connections, b.Connections, string(become)
 	edited.Profile.Logs = b.Profile.Logs
 	b.Host = func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error) {
 		host, err := edited.Host(ctx, destination, role)

@@ -132,7 +132,8 @@ func (vm *routedVM) withoutRoute() *collect.Env {
 func (vm *routedVM) start() *collect.Env {
 	env := vm.withoutRoute()
 	backend, _ := env.Open("")
-	nodes := backend.Pool
+	cluster, _ := collecttest.Behind(vm.t, env)
+	nodes := cluster.Pool
 	backend.Profile.VMs = []profiles.VM{{VMID: routedVMID, Destination: vm.host.Target.Name}}
 	backend.VMHost = func(context.Context, profiles.VM) (*transport.Host, error) { return &vm.host, nil }
 	answer := func(ctx context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
@@ -147,7 +148,7 @@ func (vm *routedVM) start() *collect.Env {
 		}
 		return result, nil
 	}
-	backend.Pool = transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: answer})
+	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: answer}))
 	vm.t.Cleanup(func() { _ = nodes.Close() })
 	return env
 }

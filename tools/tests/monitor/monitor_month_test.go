@@ -33,8 +33,8 @@ func TestAMonthOfWatching(t *testing.T) {
 			return a
 		}
 		audit := transport.FileAudit(filepath.Join(t.TempDir(), "audit.jsonl"))
-		m.backend.Pool = replay.Backend(scenarios.Variant(t, "probes-healthy", m.entries(t)), &profiles.Profile{}, audit, count).Pool
-		defer m.backend.Pool.Close()
+		m.backend.Connections = replay.Backend(scenarios.Variant(t, "probes-healthy", m.entries(t)), &profiles.Profile{}, audit, count).Connections
+		defer m.backend.Connections.Close()
 		goroutines := runtime.NumGoroutine()
 		for d := range days {
 			for at := time.Duration(0); at < day; at += step {

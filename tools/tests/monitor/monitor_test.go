@@ -162,7 +162,9 @@ func (m *monitored) apply() {
 	if m.backend == nil {
 		m.backend = m.firstBackend(next, sc.Clock)
 	}
-	m.with(func() { m.backend.Pool, m.backend.Host, m.backend.Probes = next.Pool, next.Host, next.Probes })
+	m.with(func() {
+		m.backend.Connections, m.backend.Host, m.backend.Probes = next.Connections, next.Host, next.Probes
+	})
 }
 
 func (m *monitored) with(change func()) {

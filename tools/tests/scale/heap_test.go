@@ -120,7 +120,7 @@ func largestHeap(b *testing.B, name string) {
 	defer pool.Close()
 	env := &collect.Env{Uncut: true, Open: func(string) (*collect.Backend, error) {
 		return &collect.Backend{
-			Profile: p, Pool: pool, Now: func() time.Time { return s.Clock },
+			Profile: p, Connections: collect.ConnectionsOf(pool), Now: func() time.Time { return s.Clock },
 			Host: func(_ context.Context, name string, _ allowlist.Role) (*transport.Host, error) {
 				return hosts[name], nil
 			},

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/topics/homelab"
@@ -37,7 +38,7 @@ func BenchmarkScanWithHangingSites(b *testing.B) {
 	env, nodes := overSSH(b, scenarios.Cluster(b, "probes-healthy"), 0, nil)
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.Probes, backend.Reload = "", "", nil
-	backend.Pool = transport.New(transport.Options{
+	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{
 		Audit: transport.FileAudit(b.TempDir() + "/audit.jsonl"), Getenv: func(string) string { return "" },
 		Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			if address == "10.20.0.101:443" {
@@ -45,8 +46,8 @@ func BenchmarkScanWithHangingSites(b *testing.B) {
 			}
 			return nodes.Dial(ctx, network, address)
 		},
-	})
-	defer backend.Pool.Close()
+	}))
+	defer backend.Connections.Close()
 	profile := backend.Profile
 	profile.Deadline, profile.ProbeExclude = 20*time.Second, []string{"*.example.org"}
 	profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.101/32")}

@@ -48,6 +48,7 @@ type server struct {
 func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtures.Spoil) (*collect.Env, *distant) {
 	t.Helper()
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: spoil})
+	cluster, _ := collecttest.Behind(t, env)
 	replay, err := env.Open("")
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +58,7 @@ func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtu
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &distant{clock: sc.Clock, replay: replay.Pool, trip: trip, key: pem.EncodeToMemory(block), machines: map[string]*server{}, stop: t.Context()}
+	d := &distant{clock: sc.Clock, replay: cluster.Pool, trip: trip, key: pem.EncodeToMemory(block), machines: map[string]*server{}, stop: t.Context()}
 	for _, m := range sc.Machines {
 		h, err := replay.Host(t.Context(), m.Name, m.Role)
 		if err != nil {
@@ -78,7 +79,7 @@ func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtu
 	}
 	pool := transport.New(transport.Options{Audit: transport.MemoryAudit(), Getenv: func(string) string { return "" }, Dial: d.Dial})
 	far := *replay
-	far.Pool = pool
+	far.Connections = collect.ConnectionsOf(pool)
 	far.Host = func(ctx context.Context, name string, role allowlist.Role) (*transport.Host, error) {
 		h, err := replay.Host(ctx, name, role)
 		if err == nil {

@@ -19,6 +19,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
+	"pvelens/tools/collect"
 	"pvelens/tools/tests/harness"
 	"pvelens/transport"
 )
@@ -69,7 +70,7 @@ func TestRealTransmissionCountsOneLoginForEachEndpoint(t *testing.T) {
 	env, nodes := overSSH(t, scenarios.Cluster(t, "probes-healthy"), 0, nil)
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.Probes, backend.Reload, backend.History = "", "", nil, t.TempDir()
-	backend.Pool = transport.New(transport.Options{
+	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{
 		Audit: transport.MemoryAudit(), Getenv: func(string) string { return "" },
 		Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			if server, ok := servers[address]; ok {
@@ -80,8 +81,8 @@ func TestRealTransmissionCountsOneLoginForEachEndpoint(t *testing.T) {
 			}
 			return nodes.Dial(ctx, network, address)
 		},
-	})
-	defer backend.Pool.Close()
+	}))
+	defer backend.Connections.Close()
 	backend.Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
 	backend.Profile.Devices = []profiles.Device{{Name: "box", Protocol: profiles.DeviceHTTP, Address: netip.MustParseAddrPort("10.20.0.9:30096")}}
 	for day, question := range []string{`status {}`, `why {"subject":"notes.example.org"}`, `why {"subject":"box"}`, `list_services {}`} {

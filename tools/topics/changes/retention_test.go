@@ -128,9 +128,9 @@ func TestUnwritableAuditLogDoesNotBlameTheNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer backend.Pool.Close()
-	backend.Pool = transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())}) // a folder is no log
-	defer backend.Pool.Close()
+	defer backend.Connections.Close()
+	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())})) // a folder is no log
+	defer backend.Connections.Close()
 	_, err = watch.WatchTool.Call(t.Context(), env, nil)
 	if err == nil || !strings.HasPrefix(collect.AsError(err).Message, "the audit log ") {
 		t.Errorf("got %v", err)

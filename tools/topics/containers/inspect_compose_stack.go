@@ -121,7 +121,7 @@ func askBesideBackups(s *collect.Session, inv *collect.Inventory, places []*coll
 		if guest := p.Guest; guest != nil && guest.Type == "qemu" && !p.Off() {
 			s.OtherNumbers(guest.In) // which changes the inventory
 			reads = append(reads, func() {
-				if s.ReadsOverSSH(guest) {
+				if guest.Routes(s).ReadsOverSSH() {
 					s.FocusedOn(guest).Backups(inv, guest.In, len(places) == 1)
 				}
 			})

@@ -142,7 +142,7 @@ func (r *reach) lacks(err error, codes ...show.Code) error {
 // state, and pvestatd's log or a daemon that runs. An error means that not even echo
 // works, or that a form fails for another reason than rights.
 func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
-	r.allow, r.logs = []allowlist.Reach{allowlist.Reach(s.Profile.Allow)}, s.LogAccess().Any()
+	r.allow, r.logs = []allowlist.Reach{allowlist.Reach(s.Profile.Allow)}, s.Logs().Access().Any()
 	if _, err := s.Ask(s.Ctx, e, "probe"); err != nil {
 		return r, err
 	}

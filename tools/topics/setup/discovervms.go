@@ -37,7 +37,7 @@ func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string
 	}
 	vms := show.Only(vmsOf(inv), func(p *collect.Place) bool {
 		_, isListed := listedVM(s, p)
-		return !isListed && mayRunLinux(p) && whyNotNow(p) == "" && s.AccessTo(p).Destination == ""
+		return !isListed && mayRunLinux(p) && whyNotNow(p) == "" && p.Routes(s).TryDestination().Destination == ""
 	})
 	if len(vms) == 0 {
 		return nil, nil
@@ -100,7 +100,7 @@ func (f *FoundVM) findRights(s *collect.Session, p *collect.Place) error {
 		if err != nil {
 			return collect.VMAccess{Err: err}
 		}
-		return s.TryVM(p, host)
+		return p.Routes(s).TryHost(host)
 	}
 	given := allowlist.Become(f.Become)
 	access := try(cmp.Or(given, allowlist.AsIs))

@@ -90,7 +90,7 @@ func checkVM(s *collect.Session, p *collect.Place, entersGuests bool) vmCheckup 
 	default:
 		c.Route = routeAgent
 	}
-	access := s.AccessTo(p)
+	access := p.Routes(s).TryDestination()
 	c.Destination = access.Destination
 	if isListed {
 		c.Steps = loginSteps(s, vm, access)

@@ -45,7 +45,7 @@ var GetLogsTool = toolkit.Define("get_logs", "Read the logs of a guest, service 
 		Limit:    getLogsIn.rows,
 	},
 	func(s *collect.Session, in getLogsIn) (*LogReport, error) {
-		if err := s.AnyLogsAllowed(); err != nil {
+		if err := s.Logs().AllowAny(); err != nil {
 			return nil, err
 		}
 		key := logPagesKey{toolkit.PageOwnerOf(s), in.logQuery}
