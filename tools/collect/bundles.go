@@ -42,18 +42,18 @@ func (s *Session) takePart(e *Entry, command string, values []string) (Output, b
 	return out, ok
 }
 
-func (s *Session) noteDockerUnit(p *DockerPlace) {
+func (s *Session) noteDockerUnit(p Machine) {
 	s.bundles().dockerUnits.Store(vmKey{p.Entry, p.Vmid()}, true)
 }
 
 // hasDockerUnit reports whether a bundle of this call could tell from systemd that Docker is active in a VM.
-func (s *Session) hasDockerUnit(p *DockerPlace) bool {
+func (s *Session) hasDockerUnit(p Machine) bool {
 	_, isSeen := s.bundles().dockerUnits.Load(vmKey{p.Entry, p.Vmid()})
 	return isSeen
 }
 
 // keepSurveyParts drops a list of containers that lacks a running one, which has started since.
-func (s *Session) keepSurveyParts(p *DockerPlace, parts []bundle.Part, running []string) {
+func (s *Session) keepSurveyParts(p Machine, parts []bundle.Part, running []string) {
 	for _, part := range parts {
 		if part.Command == dockerListCommand {
 			s.noteDockerUnit(p)
@@ -99,14 +99,14 @@ func (s *Session) ExpectCheckup(p *Place) {
 func (s *Session) ReadCheckup(p *Place) {
 	if e, err := p.In.At(p.Node); err == nil {
 		s.ExpectCheckup(p)
-		s.awaitCheckup(placeAt(e, p), changedFilesCommand)
+		s.awaitCheckup(MachineAt(e, p), changedFilesCommand)
 	}
 }
 
 const changedFilesCommand = "qemu-changed-files"
 
 // awaitCheckup sends the bundle if it is expected and has the command as a part.
-func (s *Session) awaitCheckup(p *DockerPlace, command string) {
+func (s *Session) awaitCheckup(p Machine, command string) {
 	if _, wanted := s.bundles().checkups.Load(vmKey{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
 		return
 	}

@@ -26,12 +26,12 @@ func usesBusyBox(e *Entry, p *Place) bool {
 }
 
 // skipsGNUSearch is false while recording, because a replay recognises BusyBox by the rejection.
-func (s *Session) skipsGNUSearch(p *DockerPlace) bool {
+func (s *Session) skipsGNUSearch(p Machine) bool {
 	return s.Via == nil && usesBusyBox(p.Entry, p.Guest)
 }
 
 // noteBusyBox remembers a VM that has rejected a command, and reports whether it did.
-func noteBusyBox(p *DockerPlace, out Output) bool {
+func noteBusyBox(p Machine, out Output) bool {
 	rejected := busybox.Rejected(out.Stdout, out.Stderr)
 	if rejected {
 		toolsOf(p.Entry, p.Guest).busyBox.Store(true)
@@ -45,7 +45,7 @@ func needsGNU(subject, what, program string) *Error {
 }
 
 // searchBusyBoxVM is [Session.searchVM] with the options that BusyBox has.
-func (s *Session) searchBusyBoxVM(p *DockerPlace) (vmSearch, error) {
+func (s *Session) searchBusyBoxVM(p Machine) (vmSearch, error) {
 	out, err := s.runInVM(p, busyBoxSurveyCommand, []string{p.Vmid()})
 	if err != nil {
 		return vmSearch{}, err
@@ -75,7 +75,7 @@ func (s *Session) searchBusyBoxVM(p *DockerPlace) (vmSearch, error) {
 	return search, nil
 }
 
-func (s *Session) keepBusyBoxParts(p *DockerPlace, parts []bundle.Part, running []string) {
+func (s *Session) keepBusyBoxParts(p Machine, parts []bundle.Part, running []string) {
 	keep := func(command string, result transport.Result) {
 		s.keepPart(p.Entry, command, []string{p.Vmid()}, result)
 	}

@@ -67,7 +67,7 @@ func (s *Session) searchContainerFiles(p *DockerPlace, program string) ([]byte, 
 		return nil, NotInspectable(p.Place.Subject(""), "it is read only in guests, not on Docker hosts")
 	}
 	if p.Place.Type == "lxc" {
-		if err := s.lookInto(p); err != nil {
+		if err := s.lookInto(p.Machine); err != nil {
 			return nil, err
 		}
 	}

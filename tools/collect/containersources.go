@@ -56,7 +56,7 @@ func (s *Session) askFurther(machine *DockerPlace) (places []*DockerPlace, unrea
 
 // blank returns the same machine without the answer of any runtime.
 func (p *DockerPlace) blank() *DockerPlace {
-	other := &DockerPlace{Guest: p.Guest, Entry: p.Entry, Brief: p.Brief, OnlyRoot: p.OnlyRoot, seen: p.seen}
+	other := &DockerPlace{Machine: p.Machine, Brief: p.Brief, OnlyRoot: p.OnlyRoot, seen: p.seen}
 	other.Place = model.ContainerPlace{Where: p.Place.Where, Type: p.Place.Type, Node: p.Place.Node}
 	other.Config = p.Config
 	return other

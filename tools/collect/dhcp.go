@@ -14,15 +14,15 @@ import (
 // Docker host. Only a VM costs a Perl start.
 func (s *Session) DHCPFiles(e *Entry, p *Place, server procfs.PID, format dhcp.Format) ([]byte, error) {
 	pid := strconv.Itoa(int(server))
-	return Once(s, question{e: e, form: "DHCP files " + (&DockerPlace{Guest: p}).Vmid(), values: pid}, func() ([]byte, error) {
+	return Once(s, question{e: e, form: "DHCP files " + MachineAt(e, p).Vmid(), values: pid}, func() ([]byte, error) {
 		switch {
 		case p == nil:
-			if _, err := s.Runtimes(NewDockerHost(e)); err != nil { // shows its automounts
+			if _, err := s.Runtimes(MachineAt(e, nil)); err != nil { // shows its automounts
 				return nil, err
 			}
 			return filtered(s.Exec(s.Ctx, e, "host-dhcp-config", pid))
 		case p.Type == "lxc":
-			return s.containerDHCPFiles(placeAt(e, p), pid, format)
+			return s.containerDHCPFiles(MachineAt(e, p), pid, format)
 		case usesBusyBox(e, p):
 			return nil, needsGNU("", "reading the configuration", "find")
 		}
@@ -31,7 +31,7 @@ func (s *Session) DHCPFiles(e *Entry, p *Place, server procfs.PID, format dhcp.F
 }
 
 // containerDHCPFiles lists the files last, so that a server that ends meanwhile counts as unread.
-func (s *Session) containerDHCPFiles(p *DockerPlace, pid string, format dhcp.Format) ([]byte, error) {
+func (s *Session) containerDHCPFiles(p Machine, pid string, format dhcp.Format) ([]byte, error) {
 	if err := s.lookInto(p); err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pvelens/tools/model"
@@ -16,8 +15,7 @@ import (
 // runtime is asked through lxc-attach, through the agent, or directly.
 type DockerPlace struct {
 	model.RuntimeAnswer
-	Guest  *Place            // nil: a docker host
-	Entry  *Entry            // who is asked
+	Machine
 	seen   parse.Runtimes    // which runtimes run there
 	listed []parse.Container // by its runtime
 	part   bool              // there may be more than those
@@ -110,7 +108,7 @@ func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
 	err := p.mayAsk()
 	if err == nil {
 		s.startStackFilesInVM(p)
-		p.seen, err = s.Runtimes(p)
+		p.seen, err = s.Runtimes(p.Machine)
 	}
 	switch {
 	case err != nil:
@@ -149,41 +147,12 @@ func (p *DockerPlace) HasRuntime() bool {
 	return p.Place.Runtime != "" || p.seen.Docker == parse.Present || p.seen.Podman == parse.Present
 }
 
-// mayAsk finds out who can be asked for a guest, or why nobody can.
-func (p *DockerPlace) mayAsk() error {
-	g := p.Guest
-	switch {
-	case g == nil:
-		return nil
-	case model.Offline(g.In.State, g.Node):
-		return verdict{status: model.PlaceNodeOffline, text: "node " + g.Node + " is offline"} // which is told once
-	case g.Status == model.Stopped:
-		return verdict{status: model.PlaceGuestStopped, text: "the guest is stopped"}
-	case g.Status != model.Running && g.Status != model.Unknown:
-		return verdict{model.PlaceUnknown, show.Unsupported, "the guest is " + g.Status + " and cannot be inspected", ""}
-	}
-	entry, err := g.In.At(g.Node)
-	if p.Entry != entry { // commands can share a place that has been reached, so they must not write to it
-		p.Entry = entry
-	}
-	if err != nil {
-		return nodeUnreachable{err}
-	}
-	if status, reason := g.Unreadable(); g.Type != "lxc" && status != "" {
-		return verdict{status, show.Unsupported, reason, ""}
-	}
-	if g.RunsWindows() {
-		return errWindows
-	}
-	return nil
-}
-
 // notRunning is for a place where no runtime was seen to run: what is installed
 // there? A runtime itself is not asked.
 func (s *Session) notRunning(p *DockerPlace) error {
 	unsure := func(text, hint string) error { return verdict{model.PlaceUnknown, show.Unsupported, text, hint} }
 	switch {
-	case p.seen.Docker == parse.CannotTell && p.Place.Type == "qemu" && toolsOf(p.Entry, p.Guest).noProcessList.Load():
+	case p.seen.Docker == parse.CannotTell && p.Place.Type == "qemu" && hasNoProcessList(p.Machine):
 		return errAppliance
 	case p.seen.Docker == parse.CannotTell:
 		return unsure("cannot determine whether a container runtime is running; "+noteNotQueried,
@@ -239,7 +208,7 @@ func (s *Session) isPodmanUnused(p *DockerPlace) bool {
 	if p.Place.Type != "qemu" {
 		return false
 	}
-	r, err := s.runOnce(p, "podman-storage", nil)
+	r, err := s.runOnce(p.readAs(), "podman-storage", nil)
 	return err == nil && parse.PodmanIsUnused(r.Exit, r.Stdout, r.Stderr)
 }
 
@@ -285,7 +254,7 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 		return program == "docker" && !p.isRootlessDocker() && !slices.ContainsFunc(containers, func(c parse.Container) bool { return c.ID == id })
 	})
 	if hidden != nil { // a job that leaves nothing behind may have ended since
-		if now, err := s.look(p); err == nil && now.Docker == parse.Present {
+		if now, err := s.look(p.Machine); err == nil && now.Docker == parse.Present {
 			hidden = show.Only(hidden, func(id string) bool { return slices.Contains(now.Running, id) })
 		}
 	}
@@ -358,14 +327,6 @@ func (p *DockerPlace) failed(err error) {
 		e.Subject = p.Guest.Subject()
 	}
 	p.Err = &e
-}
-
-// Vmid is the number of its guest; "" for a host.
-func (p *DockerPlace) Vmid() string {
-	if p.Guest == nil {
-		return ""
-	}
-	return strconv.Itoa(p.Guest.VMID)
 }
 
 // runtimeVersion asks a daemon that runs for its version; where it does not

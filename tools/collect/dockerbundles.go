@@ -98,15 +98,15 @@ func containerIDs(listed []parse.Container) []string {
 }
 
 // keepDockerParts takes the IDs from the details themselves, which may come from another call's bundle.
-func (s *Session) keepDockerParts(p *DockerPlace, parts []bundle.Part) {
+func (s *Session) keepDockerParts(p Machine, parts []bundle.Part) {
 	for _, part := range parts {
 		values := []string{p.Vmid()}
 		switch {
 		case !part.Succeeded:
 			continue
-		case part.Command == p.Place.Type+"-docker-overview":
+		case part.Command == p.Kind()+"-docker-overview":
 			values = append(values, networkList...)
-		case part.Command == p.Place.Type+"-docker-inspect":
+		case part.Command == p.Kind()+"-docker-inspect":
 			details, _, _ := parse.DockerInspect(part.Stdout) // an ID that is missing matches no list
 			values = append(values, show.Each(details, func(d parse.ContainerDetail) string { return d.ID })...)
 		}
@@ -114,10 +114,9 @@ func (s *Session) keepDockerParts(p *DockerPlace, parts []bundle.Part) {
 	}
 }
 
-// ExpectSettings reads the settings of some containers of a VM's running Docker daemon, and the daemon's own,
-// with one command. The calls of [Session.RunOn] that follow use them, and report any error.
-func (s *Session) ExpectSettings(p *DockerPlace, ids []string) {
-	if p.Place.Type != "qemu" || p.isRootlessDocker() || !s.mayBundle(p.Guest) || len(ids) == 0 || len(ids) > maxIDs {
+// bundleSettings keeps the replies about the settings of some containers and of their daemon, from one command.
+func (s *Session) bundleSettings(p Machine, ids []string) {
+	if !s.mayBundle(p.Guest) {
 		return
 	}
 	vmid := []string{p.Vmid()}

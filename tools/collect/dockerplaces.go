@@ -83,19 +83,19 @@ func (s *Session) dockerHost(name string) (*DockerPlace, error) {
 // IsDockerHost reports whether a node is one of the docker hosts too, by its host key.
 func (s *Session) IsDockerHost(e *Entry) bool {
 	return slices.ContainsFunc(s.DockerHosts(), func(d *Entry) bool {
-		_, err := s.Runtimes(NewDockerHost(d)) // shows the key
+		_, err := s.Runtimes(MachineAt(d, nil)) // shows the key
 		return err == nil && e.sameKey(d)
 	})
 }
 
 func NewDockerHost(e *Entry) *DockerPlace {
-	p := &DockerPlace{Entry: e}
+	p := &DockerPlace{Machine: Machine{Entry: e}}
 	p.Place = model.ContainerPlace{Where: model.Where{Host: e.Dest}, Type: "host"}
 	return p
 }
 
 func NewDockerPlace(g *Place) *DockerPlace {
-	p := &DockerPlace{Guest: g}
+	p := &DockerPlace{Machine: Machine{Guest: g}}
 	p.Place = model.ContainerPlace{Where: model.Where{Guest: g.VMID, GuestName: g.Name, GuestType: g.Type, Cluster: g.Cluster}, Type: g.Type, Node: g.Node}
 	if g.Type == "lxc" {
 		p.Config = g.Config

@@ -19,38 +19,39 @@ func (s *Session) run(p *DockerPlace, program, verb string, ids ...string) (Outp
 	if p.isRootlessDocker() && program == "docker" {
 		return s.runRootless(p, program+"-"+verb, ids)
 	}
-	return s.runOnce(p, program+"-"+verb, ids)
+	return s.runOnce(p.readAs(), program+"-"+verb, ids)
 }
 
-func (s *Session) runOnce(p *DockerPlace, command string, ids []string) (Output, error) {
-	p = cmp.Or(p.fallback, p)
+// readAs returns the machine that commands address, which for a guest can be its entry in docker_hosts.
+func (p *DockerPlace) readAs() Machine { return cmp.Or(p.fallback, p).Machine }
+
+func (s *Session) runOnce(p Machine, command string, ids []string) (Output, error) {
 	form, values := p.formOf(command, ids)
 	// Several checks can need the same output, and each command may start Perl.
 	return Once(s, runKey(p, form, values), func() (Output, error) { return s.runForm(p, form, values) })
 }
 
-func (p *DockerPlace) formOf(command string, ids []string) (form string, values []string) {
+func (p Machine) formOf(command string, ids []string) (form string, values []string) {
 	if p.Guest != nil {
 		ids = append([]string{p.Vmid()}, ids...)
 	}
-	return p.Place.Type + "-" + command, ids
+	return p.Kind() + "-" + command, ids
 }
 
-func runKey(p *DockerPlace, form string, values []string) question {
+func runKey(p Machine, form string, values []string) question {
 	return question{e: p.Entry, form: "run " + form, values: strings.Join(values, " ")}
 }
 
 // forgetRun makes the next [Session.runOnce] of a command without IDs send it again.
-func (s *Session) forgetRun(p *DockerPlace, command string) {
-	p = cmp.Or(p.fallback, p)
+func (s *Session) forgetRun(p Machine, command string) {
 	form, values := p.formOf(command, nil)
 	s.takePart(p.Entry, form, values)
 	s.Forget(questionOf(p.Entry, form, values))
 	s.Forget(runKey(p, form, values))
 }
 
-func (s *Session) runForm(p *DockerPlace, form string, values []string) (Output, error) {
-	if p.Place.Type == "qemu" {
+func (s *Session) runForm(p Machine, form string, values []string) (Output, error) {
+	if p.Kind() == "qemu" {
 		return s.runInVM(p, form, values)
 	}
 	out, err := s.Exec(s.Ctx, p.Entry, form, values...)
@@ -78,7 +79,7 @@ func failureOf(r Output) error {
 	return Errorf(show.Internal, "%s exited with status %d", r.Form.ID, r.Exit)
 }
 
-func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output, error) {
+func (s *Session) runInVM(p Machine, form string, values []string) (Output, error) {
 	s.awaitCheckup(p, form)
 	out, isPart := s.takePart(p.Entry, form, values)
 	var err error
@@ -93,7 +94,7 @@ func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output,
 	return out, err
 }
 
-func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string) (Output, error) {
+func (s *Session) unwrapAgentReply(p Machine, form string, values []string) (Output, error) {
 	out, trouble, err := s.askVM(p.Entry, p.Guest, form, values...)
 	if err == nil {
 		err = slowCommandError(out)
@@ -155,4 +156,12 @@ func agentTrouble(t parse.Trouble, out Output) error {
 		v = verdict{model.PlaceUnknown, show.Internal, "the guest agent returned an unrecognised error", ""}
 	}
 	return agentFailure{v, t}
+}
+
+// ExpectSettings reads the settings of some containers of a VM's running Docker daemon, and the daemon's own,
+// with one command. The calls of [Session.RunOn] that follow use them, and report any error.
+func (s *Session) ExpectSettings(p *DockerPlace, ids []string) {
+	if p.Place.Type == "qemu" && !p.isRootlessDocker() && len(ids) > 0 && len(ids) <= maxIDs {
+		s.bundleSettings(p.Machine, ids)
+	}
 }

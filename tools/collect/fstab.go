@@ -14,7 +14,7 @@ func (s *Session) GuestFstab(e *Entry, p *Place) ([]parse.SystemMount, error) {
 		return all.ByInit[pid].Fstab, err
 	}
 	const noSuchFile = 2
-	place := placeAt(e, p)
+	place := MachineAt(e, p)
 	out, err := s.runInVM(place, "qemu-fstab", []string{place.Vmid()})
 	if err != nil {
 		return nil, s.agentLimit(e, p, err)

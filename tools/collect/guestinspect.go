@@ -88,19 +88,13 @@ func notRecorded(command string) *Error {
 // IsUnrecorded reports whether a recording lacks the command.
 func IsUnrecorded(err error) bool { return CauseOf(err) == show.CauseNotRecorded }
 
-func placeAt(e *Entry, p *Place) *DockerPlace {
-	place := NewDockerPlace(p)
-	place.Entry = e
-	return place
-}
-
 // ContainerFilesystems runs df in an LXC container.
 func (s *Session) ContainerFilesystems(e *Entry, p *Place) ([]parse.GuestFilesystem, error) {
 	if s.ContainerFrozen(e, p.VMID) {
 		return nil, NotInspectable(p.Subject(), containerFrozen)
 	}
 	var filesystems []parse.GuestFilesystem
-	err := s.lookInto(placeAt(e, p))
+	err := s.lookInto(MachineAt(e, p))
 	if err == nil {
 		filesystems, err = Hear(s, e, "lxc-df", parse.DiskFree, fmt.Sprint(p.VMID))
 	}
@@ -273,12 +267,12 @@ const (
 
 // runInGuest runs the command lxc-NOUN-VERB or qemu-NOUN-VERB, unless the guest cannot run it.
 func (s *Session) runInGuest(e *Entry, p *Place, noun, verb string, values ...string) (Output, error) {
-	place := placeAt(e, p)
+	place := MachineAt(e, p)
 	switch _, reason := p.Unreadable(); {
 	case p.Type == "lxc" && s.ContainerFrozen(e, p.VMID):
 		return Output{}, NotInspectable(p.Subject(), containerFrozen)
 	case p.Type == "lxc":
-		return s.run(place, noun, verb, values...)
+		return s.runOnce(place, noun+"-"+verb, values)
 	case reason != "":
 		return Output{}, NotInspectable(p.Subject(), reason)
 	case p.RunsWindows():
@@ -288,7 +282,7 @@ func (s *Session) runInGuest(e *Entry, p *Place, noun, verb string, values ...st
 	if _, err := s.Runtimes(place); AgentTroubleOf(err) != parse.NoTrouble {
 		return Output{}, s.agentLimit(e, p, err)
 	}
-	out, err := s.run(place, noun, verb, values...)
+	out, err := s.runOnce(place, noun+"-"+verb, values)
 	if err != nil {
 		return out, s.agentLimit(e, p, err)
 	}

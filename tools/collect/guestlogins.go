@@ -48,7 +48,7 @@ func (s *Session) DockerHostFailure(p *Place) error {
 }
 
 func (s *Session) hostFailure(e *Entry) error {
-	if _, err := s.Runtimes(NewDockerHost(e)); err != nil && !CauseOf(err).IsLimit() && !CauseOf(err).IsRefusal() {
+	if _, err := s.Runtimes(MachineAt(e, nil)); err != nil && !CauseOf(err).IsLimit() && !CauseOf(err).IsRefusal() {
 		return Wrapf(err, "SSH to %s", e.Dest)
 	}
 	return nil
@@ -56,7 +56,7 @@ func (s *Session) hostFailure(e *Entry) error {
 
 // hostSudoFailure tells a broken sudo from a rule that lists programs. If Docker runs, its query shows that.
 func (s *Session) hostSudoFailure(e *Entry) error {
-	if seen, err := s.Runtimes(NewDockerHost(e)); err != nil || seen.Docker == parse.Present {
+	if seen, err := s.Runtimes(MachineAt(e, nil)); err != nil || seen.Docker == parse.Present {
 		return s.hostFailure(e)
 	}
 	if _, err := s.Exec(s.Ctx, e, "host-mount-points", "1"); err != nil && AsError(err).Code == show.PermissionDenied {

@@ -18,7 +18,7 @@ func (s *Session) guestMounts(p *DockerPlace, failed func(string, error)) []pars
 	if p.Entry == nil { // its node does not answer
 		return nil
 	}
-	seen, err := s.Runtimes(p)
+	seen, err := s.Runtimes(p.Machine)
 	if err == nil && seen.First == "" {
 		err = Errorf(show.Unsupported, "the init process of CT %s was not found, so its mounts are unknown", p.Vmid())
 	}

@@ -56,7 +56,7 @@ func (s *Session) GuestAptPackages(e *Entry, p *Place) ([]parse.AptPackage, erro
 
 func (s *Session) runAptCommand(e *Entry, p *Place, verb string) (Output, error) {
 	if p.Type == "lxc" {
-		if err := s.lookInto(placeAt(e, p)); err != nil {
+		if err := s.lookInto(MachineAt(e, p)); err != nil {
 			return Output{}, err
 		}
 	}

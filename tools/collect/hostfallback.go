@@ -25,7 +25,7 @@ func (s *Session) FallbackHost(guest *Place) *Entry {
 	if _, err := quiet.guestRuntimes(guest); err == nil {
 		return nil
 	}
-	if _, err := quiet.Runtimes(NewDockerHost(host.Entry)); err != nil {
+	if _, err := quiet.Runtimes(MachineAt(host.Entry, nil)); err != nil {
 		return nil // the guest's own error says more
 	}
 	return host.Entry

@@ -110,12 +110,8 @@ func (s *Session) updateIdentity(inv *Inventory, e *Entry, renews bool) {
 		}
 	}
 	next := s.identifyHost(inv, e, last, patience)
-	if s.Ctx.Err() != nil {
-		return
-	}
-	identityOf(e).Store(&next)
-	if file := s.identityFile(e); file != "" && os.MkdirAll(s.History, 0o700) == nil {
-		_ = statefile.Replace(file, "", statefile.JSON(next)) // the next process asks again
+	if s.Ctx.Err() == nil {
+		s.storeIdentity(e, next)
 	}
 }
 
@@ -173,7 +169,7 @@ func (id *hostIdentity) permitsRoute(p *Place) bool {
 }
 
 func (s *Session) guestRuntimes(guest *Place) (parse.Runtimes, error) {
-	place := NewDockerPlace(guest)
+	place := Machine{Guest: guest}
 	if err := place.mayAsk(); err != nil {
 		return parse.Runtimes{}, err
 	}
@@ -228,4 +224,22 @@ func (s *Session) containerRuns(p *DockerPlace) (byRuntime [][]containerRun) {
 
 func overlaps[T comparable](a, b []T) bool {
 	return slices.ContainsFunc(a, func(v T) bool { return slices.Contains(b, v) })
+}
+
+// identifyHosts finds out which guests the entries of docker_hosts are. That needs the guests' configurations.
+func (s *Session) identifyHosts(inv *Inventory, n Need) {
+	if n&NeedConfigs == 0 || slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return !c.Has(NeedConfigs) }) {
+		return
+	}
+	Parallel(s.possibleGuests(), func(_ int, e *Entry) {
+		s.ForCheck().Isolated().updateIdentity(inv, e, n&NeedContainers == NeedContainers)
+	})
+}
+
+// storeIdentity ignores errors, because the next process then asks again.
+func (s *Session) storeIdentity(e *Entry, id hostIdentity) {
+	identityOf(e).Store(&id)
+	if file := s.identityFile(e); file != "" && os.MkdirAll(s.History, 0o700) == nil {
+		_ = statefile.Replace(file, "", statefile.JSON(id))
+	}
 }

@@ -22,15 +22,14 @@ type mergedHost struct {
 	evidence comparison
 }
 
-// mergeHosts completes an inventory. Only one with the guests' configurations can send commands.
-func (s *Session) mergeHosts(inv *Inventory, n Need) {
-	hosts := show.Only(s.Dockers, func(e *Entry) bool { return !hasDestination(s.Nodes, e) })
-	if n&NeedConfigs != 0 && !slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return !c.Has(NeedConfigs) }) {
-		Parallel(hosts, func(_ int, e *Entry) {
-			s.ForCheck().Isolated().updateIdentity(inv, e, n&NeedContainers == NeedContainers)
-		})
-	}
-	for _, e := range hosts {
+// possibleGuests returns the entries of docker_hosts that are not nodes.
+func (s *Session) possibleGuests() []*Entry {
+	return show.Only(s.Dockers, func(e *Entry) bool { return !hasDestination(s.Nodes, e) })
+}
+
+// mergeHosts completes an inventory with the hosts whose identity is known. It sends nothing.
+func (s *Session) mergeHosts(inv *Inventory) {
+	for _, e := range s.possibleGuests() {
 		id := s.knownIdentity(e)
 		guest, _ := id.guestIn(inv)
 		if guest == nil {

@@ -65,9 +65,9 @@ type Inventory struct {
 	formerNames places.Renames
 }
 
-// Inventory asks every destination who it is, and one member of each cluster for
+// clusters asks every destination who it is, and one member of each cluster for
 // the rest. A member that served last time is asked for all at once.
-func (s *Session) Inventory(n Need) (*Inventory, error) {
+func (s *Session) clusters(n Need) (*Inventory, error) {
 	if len(s.Nodes) == 0 {
 		hint := `add nodes = ["HOST"] to the profile`
 		if len(s.BackupServers) > 0 {
@@ -103,7 +103,6 @@ func (s *Session) Inventory(n Need) (*Inventory, error) {
 	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
 	s.remember(inv)
 	s.SetDirectory(inv)
-	s.mergeHosts(inv, n)
 	return inv, nil
 }
 

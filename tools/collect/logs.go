@@ -66,15 +66,14 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 	if err := s.LogsAllowed(e, guest); err != nil {
 		return LogReply{}, err
 	}
-	place := NewDockerHost(e)
+	place := MachineAt(e, guest)
 	if guest != nil {
-		place = placeAt(e, guest)
 		values = append([]string{place.Vmid()}, values...)
 	}
 	if err := s.prepareLogRead(place, command); err != nil {
 		return LogReply{}, err
 	}
-	id := show.If(command != TaskLog && command != BackupServerTaskLog, place.Place.Type+"-") + string(command)
+	id := show.If(command != TaskLog && command != BackupServerTaskLog, place.Kind()+"-") + string(command)
 	read, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (logOutput, error) {
 		if out, isPart := s.takePart(e, id, values); isPart {
 			return logOutput{Output: out}, nil
@@ -82,7 +81,7 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 		if command == RootlessDockerLog {
 			return s.readRootlessLog(place, values)
 		}
-		if place.Place.Type == "qemu" {
+		if place.Kind() == "qemu" {
 			return s.readVMLog(place, command, id, values)
 		}
 		out, err := s.Exec(s.Ctx, e, id, values...)
@@ -105,14 +104,14 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 
 // prepareLogRead finds out whether a guest can run commands, which container runtimes run, and
 // what is mounted on demand.
-func (s *Session) prepareLogRead(p *DockerPlace, command LogCommand) error {
+func (s *Session) prepareLogRead(p Machine, command LogCommand) error {
 	_, err := s.LogRuntimes(p.Entry, p.Guest)
 	switch {
 	case p.Guest == nil && (command == JournalLog || command == UnitJournalLog):
 		return nil
-	case p.Place.Type == "lxc" && s.ContainerFrozen(p.Entry, p.Guest.VMID):
+	case p.Kind() == "lxc" && s.ContainerFrozen(p.Entry, p.Guest.VMID):
 		return NotInspectable(p.Guest.Subject(), containerFrozen)
-	case p.Place.Type == "lxc" && command == LogFiles:
+	case p.Kind() == "lxc" && command == LogFiles:
 		return s.lookInto(p)
 	}
 	return err
@@ -128,16 +127,16 @@ func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
 	case guest == nil && e.Role != allowlist.Docker:
 		return parse.Runtimes{}, nil
 	case guest == nil:
-		return s.Runtimes(NewDockerHost(e))
+		return s.Runtimes(MachineAt(e, nil))
 	case guest.Type == "lxc":
-		return s.Runtimes(placeAt(e, guest))
+		return s.Runtimes(MachineAt(e, guest))
 	case guest.RunsWindows():
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), windowsOS)
 	}
 	if _, reason := guest.Unreadable(); reason != "" {
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), reason)
 	}
-	runtimes, err := s.Runtimes(placeAt(e, guest))
+	runtimes, err := s.Runtimes(MachineAt(e, guest))
 	if AgentTroubleOf(err) != parse.NoTrouble {
 		err = s.agentLimit(e, guest, err)
 	}

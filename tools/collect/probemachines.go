@@ -93,7 +93,7 @@ func (s *Session) peerOf(e *Entry) netip.Addr {
 		return netip.Addr{}
 	}
 	if !s.Connections.Peer(s.Ctx, host).IsValid() {
-		_, _ = s.Runtimes(NewDockerHost(e)) // connects
+		_, _ = s.Runtimes(MachineAt(e, nil)) // connects
 	}
 	return s.Connections.Peer(s.Ctx, host)
 }

@@ -41,8 +41,8 @@ func (s *Session) readSuccessors(p *DockerPlace, told map[string]*parse.Containe
 
 // listAgain replaces the list of a place, and reports whether it could.
 func (s *Session) listAgain(p *DockerPlace) bool {
-	s.forgetRun(p, p.Place.Runtime+"-ps")
-	s.forgetRun(p, "docker-groups")
+	s.forgetRun(p.readAs(), p.Place.Runtime+"-ps")
+	s.forgetRun(p.readAs(), "docker-groups")
 	again := *p
 	again.Err, again.seen.Running = nil, nil // which are older than either list
 	if err := s.askRuntime(&again, p.Place.Runtime); err != nil || again.Err != nil {

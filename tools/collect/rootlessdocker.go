@@ -107,7 +107,7 @@ func (s *Session) runRootless(p *DockerPlace, command string, values []string) (
 }
 
 func (s *Session) runRootlessBundle(p *DockerPlace, id string, values []string) (Output, error) {
-	out, err := s.runOnce(p, id, slices.Concat([]string{p.Place.UID}, values))
+	out, err := s.runOnce(p.readAs(), id, slices.Concat([]string{p.Place.UID}, values))
 	if err != nil && AsError(err).Code == show.PermissionDenied && cmp.Or(p.fallback, p).Guest == nil {
 		err = NotInspectable("", "sudo does not run its command").WithHint("allow /usr/bin/env in the sudoers rule and run `pvelens doctor`, or use the gate")
 	}
@@ -138,10 +138,10 @@ func withoutUserName(out Output) (Output, error) {
 }
 
 // readRootlessLog takes a UID and a container's ID after any VMID.
-func (s *Session) readRootlessLog(p *DockerPlace, values []string) (log logOutput, err error) {
-	id := p.Place.Type + "-" + string(RootlessDockerLog)
+func (s *Session) readRootlessLog(p Machine, values []string) (log logOutput, err error) {
+	id := p.Kind() + "-" + string(RootlessDockerLog)
 	withLines := func(lines string) []string { return append(slices.Clone(values), lines) }
-	if p.Place.Type != "qemu" {
+	if p.Kind() != "qemu" {
 		log.Output, err = s.Exec(s.Ctx, p.Entry, id, withLines("1000")...)
 	} else if log.Output, err = s.readLogInVM(p, id, withLines("1000")); err == errReplyTooLarge {
 		log.limit = 100

@@ -22,17 +22,17 @@ func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.
 		pids = append(pids, strconv.Itoa(int(pid)))
 	}
 	slices.Sort(pids)
-	return Once(s, question{e: e, form: "proxy files " + (&DockerPlace{Guest: p}).Vmid(), values: strings.Join(pids, " ")},
+	return Once(s, question{e: e, form: "proxy files " + MachineAt(e, p).Vmid(), values: strings.Join(pids, " ")},
 		func() (map[procfs.PID]routes.Root, error) {
 			var out []byte
 			var err error
 			switch {
 			case p == nil:
-				if _, err = s.Runtimes(NewDockerHost(e)); err == nil { // shows its automounts
+				if _, err = s.Runtimes(MachineAt(e, nil)); err == nil { // shows its automounts
 					out, err = searchProxies(pids, func(values []string) (Output, error) { return s.Exec(s.Ctx, e, "host-proxy-config", values...) })
 				}
 			case p.Type == "lxc":
-				out, err = s.containerProxyFiles(placeAt(e, p), pids, wanted)
+				out, err = s.containerProxyFiles(MachineAt(e, p), pids, wanted)
 			case usesBusyBox(e, p):
 				return s.busyBoxProxyFiles(e, p, pids)
 			default:
@@ -52,7 +52,7 @@ func searchProxies(pids []string, send func(values []string) (Output, error)) ([
 }
 
 // containerProxyFiles lists the files first, so that no filter runs in vain or on a huge file.
-func (s *Session) containerProxyFiles(p *DockerPlace, pids []string, wanted map[procfs.PID][]routes.Filter) ([]byte, error) {
+func (s *Session) containerProxyFiles(p Machine, pids []string, wanted map[procfs.PID][]routes.Filter) ([]byte, error) {
 	if err := s.lookInto(p); err != nil {
 		return nil, err
 	}

@@ -2,8 +2,6 @@ package collect
 
 import (
 	"strings"
-
-	"pvelens/tools/show"
 )
 
 // RunOn runs the command host-NAME on a host, or lxc-NAME or qemu-NAME in a guest. It sends
@@ -14,7 +12,7 @@ func (s *Session) RunOn(p *DockerPlace, name string, values ...string) (Output, 
 		return s.runRootless(p, name, values)
 	}
 	if p.Guest == nil {
-		return s.runForm(p, "host-"+name, values)
+		return s.runForm(p.Machine, "host-"+name, values)
 	}
 	if err := p.Reach(); err != nil {
 		return Output{}, err
@@ -22,18 +20,9 @@ func (s *Session) RunOn(p *DockerPlace, name string, values ...string) (Output, 
 	if p.Guest.Type == "lxc" && s.ContainerFrozen(p.Entry, p.Guest.VMID) {
 		return Output{}, NotInspectable(p.Guest.Subject(), containerFrozen)
 	}
-	out, err := s.runForm(p, p.Guest.Type+"-"+name, append([]string{p.Vmid()}, values...))
+	out, err := s.runForm(p.Machine, p.Guest.Type+"-"+name, append([]string{p.Vmid()}, values...))
 	if err != nil {
 		return out, s.agentLimit(p.Entry, p.Guest, err)
 	}
 	return out, nil
-}
-
-// Reach sets the entry through which a place is read, or returns why there is none.
-func (p *DockerPlace) Reach() error {
-	err := p.mayAsk()
-	if v, ok := err.(verdict); ok && (v.code == "" || v.code == show.Unsupported) {
-		return NotInspectable(p.Guest.Subject(), p.Name()+" cannot be inspected: "+v.text)
-	}
-	return err
 }

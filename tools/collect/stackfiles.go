@@ -70,7 +70,7 @@ func (s *Session) searchDisks(p *DockerPlace, limit searchLimit) (stackfiles.Mac
 func (s *Session) composeFiles(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
 	key := question{e: p.Entry, form: "compose files " + p.Place.Type, values: p.Vmid() + " " + limit.String()}
 	return cached(s, key, func() (stackfiles.Machine, error) {
-		out, err := s.runOnce(p, "compose-files", []string{limit.String()})
+		out, err := s.runOnce(p.readAs(), "compose-files", []string{limit.String()})
 		if err != nil && AsError(err).Code == show.Timeout {
 			return cutSearch(), nil
 		}
@@ -88,7 +88,7 @@ func (s *Session) readObjects(p *DockerPlace) (stackfiles.Objects, error) {
 			return m.Objects, nil
 		}
 	}
-	out, err := s.runOnce(p, "docker-objects", nil)
+	out, err := s.runOnce(p.readAs(), "docker-objects", nil)
 	if err != nil {
 		return stackfiles.Objects{}, err
 	}

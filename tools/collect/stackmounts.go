@@ -24,7 +24,7 @@ func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search, limi
 	})
 	mounts = mounts[:min(len(mounts), mostMounts)]
 	found := Each(mounts, func(mount string) stackfiles.Search {
-		out, err := s.runOnce(p, "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
+		out, err := s.runOnce(p.readAs(), "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
 		if err != nil {
 			return stackfiles.Search{IsCut: !IsUnrecorded(err)}
 		}

@@ -30,15 +30,14 @@ func (s *Session) Tunnels(e *Entry, p *Place, roots []procfs.PID, withLogs bool)
 func (s *Session) searchTunnels(e *Entry, p *Place, roots []procfs.PID, logs string) (cloudflared.Search, error) {
 	values := show.Each(roots, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })
 	values = append([]string{values[0], logs}, values[1:]...)
-	place := NewDockerHost(e)
+	place := MachineAt(e, p)
 	if p != nil {
-		place = placeAt(e, p)
 		values = append([]string{place.Vmid()}, values...)
 	}
 	if err := s.prepareLogRead(place, LogFiles); err != nil { // shows its automounts
 		return cloudflared.Search{}, err
 	}
-	out, err := s.runForm(place, place.Place.Type+"-cloudflared-state", values)
+	out, err := s.runForm(place, place.Kind()+"-cloudflared-state", values)
 	if errors.As(err, new(automountError)) {
 		return cloudflared.Search{}, NotInspectable("", AsError(err).Message)
 	}
@@ -56,8 +55,8 @@ func (s *Session) searchTunnels(e *Entry, p *Place, roots []procfs.PID, logs str
 // TunnelOrigins reads how the rules in the files below the root of a guest's process ask their origins.
 // It follows [Session.Tunnels], which has shown the guest's automounts.
 func (s *Session) TunnelOrigins(e *Entry, p *Place, root procfs.PID) (cloudflared.Search, error) {
-	place := placeAt(e, p)
-	out, err := s.runForm(place, place.Place.Type+"-cloudflared-origins", []string{place.Vmid(), strconv.Itoa(int(root))})
+	place := MachineAt(e, p)
+	out, err := s.runForm(place, place.Kind()+"-cloudflared-origins", []string{place.Vmid(), strconv.Itoa(int(root))})
 	if err != nil {
 		return cloudflared.Search{}, err
 	}

@@ -24,7 +24,7 @@ func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error)
 	var measured parse.AgentFilesystems
 	var mounts []parse.SystemMount
 	var err error
-	place := placeAt(e, p)
+	place := MachineAt(e, p)
 	if !s.Whole && !usesBusyBox(e, p) && p.Config.Current.OSType == "l26" {
 		measured, err = s.runDF(place)
 	}
@@ -56,8 +56,8 @@ func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error)
 }
 
 // surveyedFilesystems returns what the search of a VM has measured, and its mount table.
-func (s *Session) surveyedFilesystems(p *DockerPlace) (measured parse.AgentFilesystems, _ []parse.SystemMount, _ error) {
-	_, err := s.Runtimes(p)
+func (s *Session) surveyedFilesystems(p Machine) (measured parse.AgentFilesystems, _ []parse.SystemMount, _ error) {
+	_, err := s.vmRuntimes(p)
 	search, _ := s.searchVM(p) // the request is that of Runtimes
 	if df, isPart := s.takePart(p.Entry, agentFilesystemsCommand, []string{p.Vmid()}); isPart {
 		measured, _ = parse.FilesystemsOfDF(df.Stdout) // the caller looks for the root
@@ -67,7 +67,7 @@ func (s *Session) surveyedFilesystems(p *DockerPlace) (measured parse.AgentFiles
 }
 
 // runDF measures nothing, and returns no error, if the VM lacks GNU df.
-func (s *Session) runDF(p *DockerPlace) (measured parse.AgentFilesystems, _ error) {
+func (s *Session) runDF(p Machine) (measured parse.AgentFilesystems, _ error) {
 	out, err := s.runInVM(p, dfCommand, []string{p.Vmid()})
 	if err != nil || noteBusyBox(p, out) || out.Exit == exitNotInstalled {
 		return measured, err
@@ -113,7 +113,7 @@ func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.T
 		return parse.NoTrouble
 	}
 	if trustsProcess {
-		search, _ := s.searchVM(placeAt(e, p)) // after a failure, the agent is asked
+		search, _ := s.searchVM(MachineAt(e, p)) // after a failure, the agent is asked
 		for _, process := range search.proc.Processes {
 			if process.Name == "qemu-ga" {
 				return parse.NoTrouble

@@ -31,7 +31,7 @@ type logOutput struct {
 var errNeedsFixedSize = errors.New("the command is not supported")
 
 // readVMLog falls back on the command with a fixed size, which is id.
-func (s *Session) readVMLog(p *DockerPlace, command LogCommand, id string, values []string) (logOutput, error) {
+func (s *Session) readVMLog(p Machine, command LogCommand, id string, values []string) (logOutput, error) {
 	out, err := s.readLogTail(p, command, values)
 	if err == nil && command == LogFiles {
 		return s.readPastAgentRequests(p, out), nil
@@ -44,7 +44,7 @@ func (s *Session) readVMLog(p *DockerPlace, command LogCommand, id string, value
 }
 
 // readLogTail reads a tenth of the usual amount if that is too much, as with very long lines.
-func (s *Session) readLogTail(p *DockerPlace, command LogCommand, values []string) (logOutput, error) {
+func (s *Session) readLogTail(p Machine, command LogCommand, values []string) (logOutput, error) {
 	id, limits := s.tailCommand(p, command)
 	out, err := logOutput{}, errNeedsFixedSize
 	for _, out.limit = range limits {
@@ -65,7 +65,7 @@ func (s *Session) readLogTail(p *DockerPlace, command LogCommand, values []strin
 }
 
 // tailCommand returns the command that takes a size, and the sizes to try. There may be none.
-func (s *Session) tailCommand(p *DockerPlace, command LogCommand) (id string, limits []int) {
+func (s *Session) tailCommand(p Machine, command LogCommand) (id string, limits []int) {
 	lines := []int{1000, 100}
 	switch command {
 	case JournalLog:
@@ -90,7 +90,7 @@ var listedFile = regexp.MustCompile(`(?m)^\d+ (\d{1,15}) (/var/log/messages)?`)
 
 // readPastAgentRequests reads longer tails if the agent's notes of requests fill that of BusyBox's
 // syslog, and the reply has room. Unlike a journal, that file cannot be filtered in the VM.
-func (s *Session) readPastAgentRequests(p *DockerPlace, first logOutput) logOutput {
+func (s *Session) readPastAgentRequests(p Machine, first logOutput) logOutput {
 	const wholeSyslog, manyRequests = 209_000, 50 // BusyBox rotates at 200 KiB
 	listing, tails, _ := bytes.Cut(first.Stdout, []byte("\n==> "))
 	var sizes []int
@@ -137,7 +137,7 @@ func splitContainerOutput(out logOutput) logOutput {
 // PreviewLogFiles is [Session.ReadLog] for the files of a VM, for a diagnosis that does not yet know
 // which logs it needs. A later ReadLog reads them again. ok is false after any failure.
 func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) {
-	place := placeAt(e, guest)
+	place := MachineAt(e, guest)
 	if guest.Type != "qemu" || s.LogsAllowed(e, guest) != nil || s.logHost(guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
 		return LogReply{}, false
 	}
@@ -148,7 +148,7 @@ func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) 
 }
 
 // readLogInVM is runInVM for output that is of use even if it is cut.
-func (s *Session) readLogInVM(p *DockerPlace, id string, values []string) (Output, error) {
+func (s *Session) readLogInVM(p Machine, id string, values []string) (Output, error) {
 	out, trouble, err := p.Guest.Routes(s).Ask(p.Entry, id, values...)
 	inner := Output{Form: out.Form, Root: true}
 	if err == nil {

@@ -24,7 +24,7 @@ func (s *Session) VMOverview(e *Entry, p *Place) parse.VMOverview {
 	if _, reason := p.Unreadable(); reason != "" || p.RunsWindows() || !s.Whole {
 		return parse.VMOverview{}
 	}
-	search, _ := s.searchVM(placeAt(e, p)) // the container checks report the failure
+	search, _ := s.searchVM(MachineAt(e, p)) // the container checks report the failure
 	return search.overview
 }
 
@@ -39,7 +39,7 @@ type vmSearch struct {
 
 // searchVM makes the survey only where it saves Perl starts, because it runs a program for each process to find
 // the sockets of containers.
-func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
+func (s *Session) searchVM(p Machine) (vmSearch, error) {
 	search, _ := Once(s, question{e: p.Entry, form: "overview in parts", values: p.Vmid()}, func() (vmSearch, error) {
 		return s.searchOverSSH(p), nil
 	})
@@ -51,7 +51,7 @@ func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
 
 // searchOverSSH returns the zero value if the survey is needed, which also deals with any failure. A recording
 // must hold the survey, and an alert is resolved by the commands that raised it, on whichever route.
-func (s *Session) searchOverSSH(p *DockerPlace) vmSearch {
+func (s *Session) searchOverSSH(p Machine) vmSearch {
 	if s.Via != nil || s.Grades().IsTraced() || s.root().WantsFresh || s.skipsGNUSearch(p) || !p.Guest.Routes(s).ReadsOverSSH() {
 		return vmSearch{}
 	}
@@ -71,7 +71,7 @@ func (s *Session) searchOverSSH(p *DockerPlace) vmSearch {
 	return search
 }
 
-func (s *Session) surveyVM(p *DockerPlace) (vmSearch, error) {
+func (s *Session) surveyVM(p Machine) (vmSearch, error) {
 	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (vmSearch, error) {
 		if !s.skipsGNUSearch(p) {
 			if search, err := s.searchGNUVM(p); !errors.Is(err, errRejected) {
@@ -93,7 +93,7 @@ func (s *Session) surveyVM(p *DockerPlace) (vmSearch, error) {
 
 var errRejected = errors.New("the VM rejected the options of GNU's tools")
 
-func (s *Session) searchGNUVM(p *DockerPlace) (vmSearch, error) {
+func (s *Session) searchGNUVM(p Machine) (vmSearch, error) {
 	out, err := s.runInVM(p, surveyCommand, []string{p.Vmid()})
 	parts, own, _ := bundle.Split(out.Stdout)
 	out.Stdout = own
@@ -114,7 +114,7 @@ func (s *Session) searchGNUVM(p *DockerPlace) (vmSearch, error) {
 }
 
 // searchWithGrep reads all but the sockets of containers, which socketsErr has prevented.
-func (s *Session) searchWithGrep(p *DockerPlace, socketsErr error) (vmSearch, error) {
+func (s *Session) searchWithGrep(p Machine, socketsErr error) (vmSearch, error) {
 	var procErr error
 	out, err := s.runInVM(p, processesCommand, []string{p.Vmid()})
 	if IsUnrecorded(err) || err != nil && AsError(err).Code == show.Internal {
@@ -133,7 +133,7 @@ func (s *Session) searchWithGrep(p *DockerPlace, socketsErr error) (vmSearch, er
 	return search, err
 }
 
-func (s *Session) parseSearch(p *DockerPlace, out Output) (vmSearch, error) {
+func (s *Session) parseSearch(p Machine, out Output) (vmSearch, error) {
 	toolsOf(p.Entry, p.Guest).noProcessList.Store(out.Exit != 0 && len(out.Stdout) == 0)
 	overview, notes, err := ParseOverview(s, out.Stdout)
 	if err != nil {
@@ -173,21 +173,21 @@ func (s *Session) VMSurvey(e *Entry, p *Place) (procfs.Snapshot, error) {
 
 // VMNamespaces returns at least the network namespaces of those of a VM's processes that still exist.
 func (s *Session) VMNamespaces(e *Entry, p *Place, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-	search, _ := s.searchVM(placeAt(e, p)) // VMProcesses reports a failure
+	search, _ := s.searchVM(MachineAt(e, p)) // VMProcesses reports a failure
 	if search.isInParts {
-		return s.vmContainerSockets(placeAt(e, p), pids)
+		return s.vmContainerSockets(MachineAt(e, p), pids)
 	}
 	return search.proc.Networks, search.proc.ContainersErr
 }
 
-func (s *Session) processesFrom(searchVM func(*DockerPlace) (vmSearch, error), e *Entry, p *Place) (procfs.Snapshot, error) {
+func (s *Session) processesFrom(searchVM func(Machine) (vmSearch, error), e *Entry, p *Place) (procfs.Snapshot, error) {
 	if _, reason := p.Unreadable(); reason != "" {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), reason)
 	}
 	if p.RunsWindows() {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), windowsOS)
 	}
-	search, err := searchVM(placeAt(e, p))
+	search, err := searchVM(MachineAt(e, p))
 	if err != nil {
 		return procfs.Snapshot{}, s.agentLimit(e, p, err)
 	}
@@ -198,14 +198,14 @@ func (s *Session) processesFrom(searchVM func(*DockerPlace) (vmSearch, error), e
 }
 
 // runtimesFromOverview is look for a VM in a scan.
-func (s *Session) runtimesFromOverview(p *DockerPlace) (parse.Runtimes, error) {
+func (s *Session) runtimesFromOverview(p Machine) (parse.Runtimes, error) {
 	search, err := s.searchVM(p)
 	overview := search.overview
 	switch {
 	case IsUnrecorded(err) && usesBusyBox(p.Entry, p.Guest):
 		return s.lookAtSockets(p)
 	case IsUnrecorded(err):
-		return s.look(p)
+		return s.lookIntoVM(p)
 	case err != nil:
 		return parse.Runtimes{}, err
 	case overview.Runtimes.Docker == parse.CannotTell:

@@ -18,7 +18,7 @@ func (s *Session) needsOnlyRuntimes(p *Place) bool {
 }
 
 // vmContainerSockets is [Session.ContainerSockets] for the containers in a VM.
-func (s *Session) vmContainerSockets(p *DockerPlace, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+func (s *Session) vmContainerSockets(p Machine, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	return networksInBatches(pids, func(values []string) (procfs.Snapshot, error) {
 		out, err := s.runInVM(p, containerSocketsCommand, slices.Concat([]string{p.Vmid()}, values))
 		if err != nil {

@@ -6,7 +6,7 @@ import "pvelens/tools/parse"
 // VM that is known to have some.
 func (s *Session) VMPoolStates(e *Entry, p *Place) (parse.PoolStates, error) {
 	const noSuchFile = 2 // few machines have all three kinds
-	place := placeAt(e, p)
+	place := MachineAt(e, p)
 	out, err := s.runInVM(place, "qemu-pool-state", []string{place.Vmid()})
 	switch {
 	case err != nil:

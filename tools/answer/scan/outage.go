@@ -32,7 +32,7 @@ func sshFailure(s *collect.Session, e *collect.Entry) (err error) {
 	case slices.Contains(s.Nodes, e):
 		err = s.NodeFailure(e)
 	case slices.Contains(s.Dockers, e):
-		_, err = s.Isolated().Runtimes(collect.NewDockerHost(e))
+		_, err = s.Isolated().Runtimes(collect.MachineAt(e, nil))
 	default:
 		_, err = collect.Hear(s.Isolated(), e, "pbs-version", parse.PBSVersion)
 		if err == nil {

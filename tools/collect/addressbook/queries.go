@@ -95,7 +95,7 @@ func (b *Book) runsContainers(p *collect.DockerPlace) bool {
 	if p.Reach() != nil {
 		return false
 	}
-	runtimes, _ := b.s.Isolated().Runtimes(p)
+	runtimes, _ := b.s.Isolated().Runtimes(p.Machine)
 	return runtimes.Docker == parse.Present || runtimes.Podman == parse.Present
 }
 

@@ -69,7 +69,7 @@ func (m *machine) searchLXC(p *collect.DockerPlace) error {
 	if err = cmp.Or(collect.ErrorFor(vmid, err), m.useOwnNetwork(networks[vmid])); err != nil {
 		return err
 	}
-	runtimes, err := m.s.Runtimes(p)
+	runtimes, err := m.s.Runtimes(p.Machine)
 	hasServer := slices.ContainsFunc(m.sockets, servesDHCP) || slices.ContainsFunc(m.sockets, servesDNS)
 	if runtimes.Docker != parse.Present && runtimes.Podman != parse.Present && !hasServer {
 		return err

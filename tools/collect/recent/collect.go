@@ -97,7 +97,7 @@ func searcher(s *collect.Session, inv *collect.Inventory, host services.Host) (s
 }
 
 func hostSearcher(s *collect.Session, place *collect.DockerPlace) (search, *collect.DockerPlace, error) {
-	if _, err := s.Runtimes(place); err != nil { // shows its automounts
+	if _, err := s.Runtimes(place.Machine); err != nil { // shows its automounts
 		return nil, nil, err
 	}
 	return func(noun, verb string) ([]byte, error) {

@@ -118,7 +118,7 @@ func machineAt(s *collect.Session, place *collect.DockerPlace) (machine, error) 
 		return m, err
 	}
 	if place.Guest != nil {
-		runtimes, err := s.Runtimes(place)
+		runtimes, err := s.Runtimes(place.Machine)
 		if err != nil || runtimes.First == "" {
 			return m, err
 		}

@@ -64,8 +64,8 @@ func (q Query) containerRecords() routes.Root {
 	}
 	init := 1
 	if q.isLXC() {
-		seen, _ := q.Session.Runtimes(q.Place) // it has just led to the containers
-		init, _ = strconv.Atoi(seen.First)     // ProxyFiles reports a missing one
+		seen, _ := q.Session.Runtimes(q.Place.Machine) // it has just led to the containers
+		init, _ = strconv.Atoi(seen.First)             // ProxyFiles reports a missing one
 	}
 	pid := procfs.PID(init)
 	roots, err := q.Session.ProxyFiles(q.Place.Entry, q.Place.Guest, map[procfs.PID][]routes.Filter{pid: {routes.ContainerFilter}})

@@ -67,7 +67,7 @@ func (q Query) roots(containers []model.Container) (roots workloads.Roots, err e
 	init, vmid := 1, 0
 	switch {
 	case q.isLXC():
-		runtimes, _ := s.Runtimes(place) // it has just led to the containers
+		runtimes, _ := s.Runtimes(place.Machine) // it has just led to the containers
 		if init, err = strconv.Atoi(runtimes.First); err != nil || place.Config == nil {
 			return roots, q.errorf(show.Unsupported, "its init process or its configuration was not found")
 		}

@@ -194,7 +194,7 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 // dockerReach tries a daemon that runs. Where none does, only root is known to be
 // let in.
 func dockerReach(s *collect.Session, e *collect.Entry, r *reach) error {
-	seen, err := s.Runtimes(collect.NewDockerHost(e))
+	seen, err := s.Runtimes(collect.MachineAt(e, nil))
 	if err != nil {
 		return err
 	}

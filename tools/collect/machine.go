@@ -1,0 +1,71 @@
+package collect
+
+import (
+	"strconv"
+
+	"pvelens/tools/model"
+	"pvelens/tools/show"
+)
+
+// A Machine is a host or one of its guests, as commands address it.
+type Machine struct {
+	Entry *Entry // who is asked
+	Guest *Place // nil for the host itself
+}
+
+// MachineAt returns a guest of a host, or with a nil guest the host itself.
+func MachineAt(e *Entry, guest *Place) Machine { return Machine{Entry: e, Guest: guest} }
+
+// Kind is the prefix of its commands: host, lxc or qemu.
+func (p Machine) Kind() string {
+	if p.Guest == nil {
+		return "host"
+	}
+	return p.Guest.Type
+}
+
+// Vmid is the number of its guest; "" for a host.
+func (p Machine) Vmid() string {
+	if p.Guest == nil {
+		return ""
+	}
+	return strconv.Itoa(p.Guest.VMID)
+}
+
+// mayAsk finds out who can be asked for a guest, or why nobody can.
+func (p *Machine) mayAsk() error {
+	g := p.Guest
+	switch {
+	case g == nil:
+		return nil
+	case model.Offline(g.In.State, g.Node):
+		return verdict{status: model.PlaceNodeOffline, text: "node " + g.Node + " is offline"} // which is told once
+	case g.Status == model.Stopped:
+		return verdict{status: model.PlaceGuestStopped, text: "the guest is stopped"}
+	case g.Status != model.Running && g.Status != model.Unknown:
+		return verdict{model.PlaceUnknown, show.Unsupported, "the guest is " + g.Status + " and cannot be inspected", ""}
+	}
+	entry, err := g.In.At(g.Node)
+	if p.Entry != entry { // commands can share a place that has been reached, so they must not write to it
+		p.Entry = entry
+	}
+	if err != nil {
+		return nodeUnreachable{err}
+	}
+	if status, reason := g.Unreadable(); g.Type != "lxc" && status != "" {
+		return verdict{status, show.Unsupported, reason, ""}
+	}
+	if g.RunsWindows() {
+		return errWindows
+	}
+	return nil
+}
+
+// Reach sets the entry through which a place is read, or returns why there is none.
+func (p *Machine) Reach() error {
+	err := p.mayAsk()
+	if v, ok := err.(verdict); ok && (v.code == "" || v.code == show.Unsupported) {
+		return NotInspectable(p.Guest.Subject(), p.Guest.Who()+" cannot be inspected: "+v.text)
+	}
+	return err
+}
