@@ -79,7 +79,7 @@ func (v *VMRoutes) sendToAgent(e *Entry, c admitted) (Output, error) {
 		return Output{}, err
 	}
 	isBooting := v.vm.isBooting()
-	request := agentRequest{command: commandKey(form.ID, c.values), call: v.s.Reuse().CallNumber(), isImpatient: v.s.root().WantsFresh || isBooting}
+	request := agentRequest{command: commandKey(form.ID, c.values), call: v.s.Reuse().CallNumber(), isImpatient: v.s.IsMonitor() || isBooting}
 	// A recording must hold the reply to every command.
 	if failure, found := a.backoff.recentFailure(request); found && v.s.Via == nil {
 		if failure.call != request.call {

@@ -43,7 +43,7 @@ const maxIDs = 100
 // alone is not enough to judge a container. It records what could not be read. A machine
 // with several runtimes has a further place for each at the end.
 func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
-	s.ExpectContainers()
+	s.Declare(EarlyInspection)
 	done := s.Counter(len(show.Only(places, func(p *DockerPlace) bool { return !p.Off() })))
 	out := slices.Concat(places, slices.Concat(Each(places, func(p *DockerPlace) []*DockerPlace {
 		second := s.askPlace(p)
@@ -107,16 +107,16 @@ func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
 	}
 	err := p.mayAsk()
 	if err == nil {
-		s.startStackFilesInVM(p)
+		s.startEarlyReads(p, onReached)
 		p.seen, err = s.Runtimes(p.Machine)
 	}
 	switch {
 	case err != nil:
 	case p.seen.Docker == parse.Present:
 		other := *p
-		s.startStackFiles(p)
+		s.startEarlyReads(p, onRunning)
 		err = s.askRuntime(p, "docker")
-		s.startStackMounts(p)
+		s.startEarlyReads(p, onListed)
 		if p.seen.Podman == parse.Present {
 			other.failed(s.askRuntime(&other, "podman"))
 			second = append(second, &other)

@@ -3,6 +3,7 @@ package collect
 import (
 	"slices"
 	"strconv"
+	"sync/atomic"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/bundle"
@@ -27,9 +28,13 @@ var (
 	daemonInfo  = []string{"system", "info"}
 )
 
-// ExpectContainers says that the call will inspect containers, although something else may search their
-// guests first. A scan need not say so.
-func (s *Session) ExpectContainers() { s.root().expectsContainers.Store(true) }
+// inspectWithSurveys lets the call's surveys of VMs also inspect the containers of the last call.
+func (s *Session) inspectWithSurveys() { s.surveysInspect().Store(true) }
+
+func (s *Session) surveysInspect() *atomic.Bool {
+	type key struct{}
+	return KeptFor[atomic.Bool](s.CallMemory(), key{})
+}
 
 // mayBundle is false for a recording, which holds each command by itself, and for a VM with its own SSH,
 // where a round costs little.
@@ -38,8 +43,7 @@ func (s *Session) mayBundle(p *Place) bool { return s.Via == nil && !p.Routes(s)
 // expectedIDs returns the containers to inspect together with their list, or nil. The monitor mostly
 // wants only the list.
 func (s *Session) expectedIDs(p *Place) []string {
-	root := s.root()
-	if !s.mayBundle(p) || !s.permits(vmSurveyBundle) || root.WantsFresh || !s.Whole && !root.expectsContainers.Load() {
+	if !s.mayBundle(p) || !s.permits(vmSurveyBundle) || s.IsMonitor() || !s.Whole && !s.surveysInspect().Load() {
 		return nil
 	}
 	return s.storedContainers(p).expected()

@@ -97,4 +97,4 @@ func (inv *Inventory) guestAt(e *Entry) *Place {
 	return inv.mergedGuest(func(h *Entry) bool { return h == e })
 }
 
-func (s *Session) raisesAlerts() bool { return s.Grades().IsTraced() || s.root().WantsFresh }
+func (s *Session) raisesAlerts() bool { return s.Grades().IsTraced() || s.IsMonitor() }

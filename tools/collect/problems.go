@@ -90,6 +90,9 @@ func (s *Session) Incomplete() {
 // IsComplete reports whether everything that was needed so far was read.
 func (s *Session) IsComplete() bool { return !s.lacks.Load() }
 
+// IsCallComplete is [Session.IsComplete] for the call of which s may be a view.
+func (s *Session) IsCallComplete() bool { return s.root().IsComplete() }
+
 // ForCheck returns a view of the session for one check. The view shares the session's caches and
 // reports to it, but also keeps its own record of what it missed. It shows no progress.
 func (s *Session) ForCheck() *Session {

@@ -137,7 +137,7 @@ func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
 		case cause == show.CauseSudoRefused:
 			return show.If(!s.SudoLacksPrograms(host), e.Name())
 		case host.Become != allowlist.ViaGate: // a gate for files needs no become, and shows only by refusing
-			return show.If(s.root().IsComplete(), e.Name())
+			return show.If(s.IsCallComplete(), e.Name())
 		}
 		gate, err := quiet.GateOf(e)
 		return show.If(err == nil && gate.IsCurrent(), e.Name())

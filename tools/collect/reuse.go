@@ -56,6 +56,9 @@ type Reuse struct {
 	fromVMs    map[string]bool // the VMIDs whose agents gave such replies
 }
 
+// IsMonitor reports whether the call, of which s may be a view, has [Session.WantsFresh].
+func (s *Session) IsMonitor() bool { return s.root().WantsFresh }
+
 // Reuse returns that of the call.
 func (s *Session) Reuse() *Reuse { return &s.root().reuse }
 
@@ -128,7 +131,7 @@ func isShareable(form allowlist.Form) bool {
 // reuseOrSend calls send unless another request has brought a reply that this call may use, or is about to.
 func (s *Session) reuseOrSend(q question, form allowlist.Form, send func() (Output, error)) (Output, error) {
 	call, e := s.Reuse().CallNumber(), q.e
-	isMonitor, isAgent := s.root().WantsFresh, form.Effect.Has(allowlist.Agent)
+	isMonitor, isAgent := s.IsMonitor(), form.Effect.Has(allowlist.Agent)
 	if !isShareable(form) || isMonitor && !isAgent {
 		return send()
 	}

@@ -58,11 +58,6 @@ type Session struct {
 	grades    sync.Map   // the reply.Grade of each question
 	reads     *reply.Log // what a check has read; nil outside one, or if reads are not traced
 
-	listedReads       listedReads
-	expectsContainers atomic.Bool // see ExpectContainers
-	expectsStackFiles atomic.Bool // see ExpectStackFiles
-	delaysStackFiles  atomic.Bool
-
 	Mu       sync.Mutex
 	Problems []show.Problem
 	sources  []show.Source
@@ -103,7 +98,7 @@ func (s *Session) Finish(a *show.Answer) {
 	a.Source, a.Fields = s.Source, s.Fields
 	a.Problems = s.mergeLimits(append(a.Problems, s.Problems...))
 	a.Complete = s.IsComplete()
-	a.ReusedAgeS = cmp.Or(a.ReusedAgeS, s.Reuse().age(s.root().WantsFresh))
+	a.ReusedAgeS = cmp.Or(a.ReusedAgeS, s.Reuse().age(s.IsMonitor()))
 	if s.Detailed {
 		a.Sources = append(a.Sources, s.sources...)
 	}

@@ -2,23 +2,11 @@ package collect
 
 import (
 	"cmp"
-	"slices"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
-
-// ExpectStackFiles says that the call will use [Session.StackFiles]. Call it before the first guest
-// is read, so that the commands run beside those that list containers.
-func (s *Session) ExpectStackFiles() { s.root().expectsStackFiles.Store(true) }
-
-// ExpectStackFilesLast is [Session.ExpectStackFiles] for a call with more urgent requests to guest agents, of
-// which a node runs only four at once. In a VM that is new to it, the search begins only when it is asked for.
-func (s *Session) ExpectStackFilesLast() {
-	s.root().delaysStackFiles.Store(true)
-	s.ExpectStackFiles()
-}
 
 // StackFiles returns the Compose files, volumes and images of a place that [Session.AskDocker] has
 // read. Only a running Docker daemon of root has any. What cannot be read is unknown, and does not
@@ -43,7 +31,7 @@ func (s *Session) StackFiles(p *DockerPlace, patience Patience) (stackfiles.Mach
 	return m, err
 }
 
-// DockerObjects is the part of [Session.StackFiles] that searches no disk. The error says why
+// DockerObjects is the part of [Session.StackFiles] that Docker itself tells. The error says why
 // something is unknown, and is for the caller to report.
 func (s *Session) DockerObjects(p *DockerPlace) (stackfiles.Objects, error) {
 	if !p.hasRootDocker() {
@@ -83,7 +71,7 @@ func (s *Session) composeFiles(p *DockerPlace, limit searchLimit) (stackfiles.Ma
 }
 
 func (s *Session) readObjects(p *DockerPlace) (stackfiles.Objects, error) {
-	if p.isReadAsVM() && s.root().expectsStackFiles.Load() {
+	if p.isReadAsVM() {
 		if m, _ := s.composeFiles(p, usualSearch(p)); m.Images.IsKnown {
 			return m.Objects, nil
 		}
@@ -98,50 +86,3 @@ func (s *Session) readObjects(p *DockerPlace) (stackfiles.Objects, error) {
 	}
 	return objects, nil
 }
-
-// startsSearch reports whether the search of a place begins before it is asked for.
-func (s *Session) startsSearch(p *DockerPlace) bool {
-	isDelayed := s.root().delaysStackFiles.Load() && p.isReadAsVM() && s.mayBundle(p.Guest)
-	return s.root().expectsStackFiles.Load() && !isDelayed
-}
-
-// startStackFiles begins the expected reads of a place whose Docker runs. It does not wait.
-func (s *Session) startStackFiles(p *DockerPlace) {
-	if !s.startsSearch(p) {
-		return
-	}
-	s.readAhead(p, cacheComposeFiles)
-	s.readAhead(p, cacheObjects)
-}
-
-// startStackMounts is startStackFiles for what needs the list of containers.
-func (s *Session) startStackMounts(p *DockerPlace) {
-	if s.startsSearch(p) && p.hasRootDocker() && p.Guest != nil {
-		s.readAhead(p, cacheSearch)
-	}
-}
-
-// startStackFilesInVM saves a round in a VM that had containers at the last call. Its command
-// reads nothing unless Docker runs.
-func (s *Session) startStackFilesInVM(p *DockerPlace) {
-	if s.root().expectsStackFiles.Load() && p.isReadAsVM() && s.mayBundle(p.Guest) && s.hadContainers(p) {
-		s.readAhead(p, cacheComposeFiles)
-	}
-}
-
-// readAhead runs a read in the background, on a copy of the place, and closes the channel when it ends.
-func (s *Session) readAhead(p *DockerPlace, read func(*Session, *DockerPlace)) <-chan struct{} {
-	view, own, ended := s.ForCheck().Isolated(), *p, make(chan struct{})
-	own.listed = slices.Clone(p.listed)
-	go func() {
-		defer logPanic()
-		defer close(ended)
-		read(view, &own)
-	}()
-	return ended
-}
-
-// These only fill the session's cache, from which a later reader also gets any error.
-func cacheComposeFiles(s *Session, p *DockerPlace) { _, _ = s.composeFiles(p, usualSearch(p)) }
-func cacheSearch(s *Session, p *DockerPlace)       { _, _ = s.searchDisks(p, usualSearch(p)) }
-func cacheObjects(s *Session, p *DockerPlace)      { _, _ = s.readObjects(p) }

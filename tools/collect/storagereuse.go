@@ -43,7 +43,7 @@ func (l listing) sample() parse.RRDStorage {
 // stateBefore returns a keptListing without content, or nil if no later call could use it.
 func (s *Session) stateBefore(l listing) *keptListing {
 	kept := &keptListing{hasDisks: s.wantsDisks(l.storage), readAt: time.Now(), config: l.storage, sample: l.sample()}
-	if s.root().WantsFresh || s.Reuse().IsFollowUp() || kept.sample.Time == nil || kept.sample.Used == nil {
+	if s.IsMonitor() || s.Reuse().IsFollowUp() || kept.sample.Time == nil || kept.sample.Used == nil {
 		return nil
 	}
 	if kept.hasDisks {
@@ -66,7 +66,7 @@ func (s *Session) configuredNames(l listing) []string {
 // reusableContent returns an earlier call's listing if nothing suggests a change, and notes its age.
 func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ parse.StorageContent, ok bool) {
 	kept := l.memory().keptFor(s.Reuse().CallNumber())
-	if kept == nil || s.root().WantsFresh {
+	if kept == nil || s.IsMonitor() {
 		return parse.StorageContent{}, false
 	}
 	own := s.storageFocus().archivesIn(kept.content)

@@ -52,7 +52,7 @@ func (s *Session) searchVM(p Machine) (vmSearch, error) {
 // searchOverSSH returns the zero value if the survey is needed, which also deals with any failure. A recording
 // must hold the survey, and an alert is resolved by the commands that raised it, on whichever route.
 func (s *Session) searchOverSSH(p Machine) vmSearch {
-	if s.Via != nil || s.Grades().IsTraced() || s.root().WantsFresh || s.skipsGNUSearch(p) || !p.Guest.Routes(s).ReadsOverSSH() {
+	if s.Via != nil || s.Grades().IsTraced() || s.IsMonitor() || s.skipsGNUSearch(p) || !p.Guest.Routes(s).ReadsOverSSH() {
 		return vmSearch{}
 	}
 	if isRoot, _ := p.Guest.Routes(s).LogIn(); !isRoot { // each part would go to the agent

@@ -32,8 +32,8 @@ type listedReads struct {
 // of containers, and a view whose problems are dropped. It must send only what the call will need, and only
 // through the session's cache. wait ends the declaration, and returns when all its reads have ended.
 func (s *Session) WhenListed(isWanted func(*DockerPlace) bool, read func(view *Session, runtimes []*DockerPlace)) (wait func()) {
-	s.ExpectContainers()
-	all, own := &s.root().listedReads, &listedRead{ctx: s.Ctx, isWanted: isWanted, read: read}
+	s.Declare(EarlyInspection)
+	all, own := Kept[listedReads](s.CallMemory()), &listedRead{ctx: s.Ctx, isWanted: isWanted, read: read}
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.declared = append(all.declared, own)
@@ -47,7 +47,7 @@ func (s *Session) WhenListed(isWanted func(*DockerPlace) bool, read func(view *S
 
 // startListedReads does not wait, so that a read that hangs delays only those who need it.
 func (s *Session) startListedReads(runtimes []*DockerPlace) {
-	all := &s.root().listedReads
+	all := Kept[listedReads](s.CallMemory())
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for _, r := range all.declared {

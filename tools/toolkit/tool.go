@@ -127,7 +127,10 @@ func Define[In Input, R show.Tabler](name, title, description string, p Policy[I
 		}
 		q := request{
 			args: any(&in).(Input), view: view, hasLimit: givesLimit(raw), limit: defaultRows,
-			run: func(s *collect.Session) (show.Tabler, error) { return run(s, in) },
+			run: func(s *collect.Session) (show.Tabler, error) {
+				s.Declare(p.EarlyReads...)
+				return run(s, in)
+			},
 		}
 		if q.paging = pagingOf(q.args); q.paging != nil {
 			if env.Uncut && !q.hasLimit {

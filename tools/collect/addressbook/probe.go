@@ -154,8 +154,7 @@ func (b *Book) askGuests(nics []*collect.DynamicNIC, observe func([]*collect.Dyn
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
 	unsearched := copyPlaces(show.Only(places, func(p *collect.DockerPlace) bool { return p.Place.Type != "lxc" }))
-	b.s.ExpectContainers()
-	b.s.ExpectStackFilesLast()
+	b.s.Declare(collect.EarlyInspection, collect.SparingSearch)
 	collect.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },

@@ -1,5 +1,5 @@
 // Package stackread lists the Compose stacks of machines, with those that were taken down and with the differences
-// from their files. Call [collect.Session.ExpectStackFiles] before the machines are asked.
+// from their files. Declare [collect.EarlySearch] before the machines are asked.
 package stackread
 
 import (
@@ -58,7 +58,7 @@ func remembered(s *collect.Session, p *collect.DockerPlace) stackstate.Facts {
 // Search reads the stacks of one machine, which need not have been asked.
 func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
 	s = s.Isolated()
-	s.ExpectStackFiles()
+	s.Declare(collect.EarlySearch)
 	place := *machine
 	place.Brief = true
 	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}), collect.WaitBriefly)[0]

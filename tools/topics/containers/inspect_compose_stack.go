@@ -33,9 +33,8 @@ type inspectComposeStackIn struct {
 // InspectComposeStackTool is the tool inspect_compose_stack.
 var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a Compose stack",
 	"Shows one Docker Compose project: the state of its services, differences from its files, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
-	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise},
+	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	func(s *collect.Session, in inspectComposeStackIn) (*judge.Stack, error) {
-		s.ExpectStackFiles()
 		search := NewStackSearch(s)
 		places, inv, err := search.Cluster.DockerPlaces(in.Guest, in.Host)
 		if err != nil {

@@ -18,7 +18,7 @@ type listStacksIn struct {
 var ListStacksTool = toolkit.Define("list_stacks", "List Compose stacks",
 	"Lists Docker Compose stacks with guest, state, ports and directory, and where each differs from its files. "+
 		"The state removed is that of a stack that was taken down. For one stack's containers and backups, use inspect_compose_stack.",
-	toolkit.Policy[listStacksIn, *stackList]{MaxBytes: toolkit.MaxList},
+	toolkit.Policy[listStacksIn, *stackList]{MaxBytes: toolkit.MaxList, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	func(s *collect.Session, in listStacksIn) (*stackList, error) {
 		out, err := listStacks(s, stacksIn{Stack: in.Stack, Guest: in.Guest, Host: in.Host, PagedForPeople: toolkit.PagedForPeople(in.Paged)})
 		if err == nil && in.Stack != "" && out.Total == 0 && s.IsComplete() {

@@ -165,19 +165,33 @@ var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with
 	"Lists Docker Compose stacks with their guest, state, published ports and directory, and says where they differ from their files. "+
 		"A stack that was taken down is listed as removed until its files are gone. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
-	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack")},
+	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack"), EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	listStacks)
 
+// listStacks has every read of the list, in its order. The search for files is an early read, so on each
+// machine it has begun by the time its result is taken.
 func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
-	s.ExpectStackFiles()
 	places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 	if err != nil {
 		return nil, err
 	}
+	places = s.AskDocker(places)
+	places = guestaddresses.WithLANAddresses(s, places)
+	runtimes := stackread.Of(s, places, collect.WaitUntilSure)
+	for _, r := range runtimes {
+		if r.Unanswered != nil {
+			s.Miss(r.Place.Node, collect.Wrapf(r.Unanswered, "the Compose files in %s were not read", r.Name()))
+		}
+	}
+	return newStackList(toolkit.JudgeOf(s), in, runtimes, s.Begun), nil
+}
+
+// newStackList reads nothing.
+func newStackList(j judge.Judge, in stacksIn, runtimes []stackread.Runtime, now time.Time) *stackList {
 	out := &stackList{Items: []stackRow{}, view: in.View(), isByName: in.Stack != ""}
-	places = guestaddresses.WithLANAddresses(s, s.AskDocker(places))
-	answers, colours, runtimes := collect.Answers(places), toolkit.Colours{}, stackread.Of(s, places, collect.WaitUntilSure)
-	for _, f := range show.Only(judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, nil)...), judge.Finding.IsAboutState) {
+	answers := show.Each(runtimes, func(r stackread.Runtime) model.RuntimeAnswer { return r.RuntimeAnswer })
+	colours := toolkit.Colours{}
+	for _, f := range show.Only(judge.Findings(j.ContainerFindings(answers, nil)...), judge.Finding.IsAboutState) {
 		colours.Add(f.Subject, f)
 	}
 	var named []stackRow
@@ -185,12 +199,9 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 		return slices.ContainsFunc(r.Stacks, func(stack stackstate.Stack) bool { return in.names(stack.Name) })
 	})
 	for _, r := range runtimes {
-		if r.Unanswered != nil {
-			s.Miss(r.Place.Node, collect.Wrapf(r.Unanswered, "the Compose files in %s were not read", r.Name()))
-		}
 		for _, stack := range r.Stacks {
 			if in.names(stack.Name) || !hasName && isFolderOf(in.Stack, stack.Directory) {
-				row := rowOf(r.Place, stack, s.Begun)
+				row := rowOf(r.Place, stack, now)
 				row.colour = colours[r.Place.Subject(stack.Name)]
 				named = append(named, row)
 			}
@@ -211,7 +222,7 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	out.Items, out.Page = show.Cut(out.Items, in.Offset, in.Limit)
 	column.Record(stackColumns, out.view, out.Items)
 	out.explainSwarm(model.Places(answers), len(named) > 0)
-	return out, nil
+	return out
 }
 
 // explainSwarm states the limits of Swarm's stacks, and names the machines whose stacks are not known.

@@ -74,9 +74,11 @@ type storedList[T storedRow] struct {
 }
 
 func (k storedKind[T]) tool(title, description string) toolkit.Tool {
-	policy := toolkit.Policy[storedIn, *storedList[T]]{ForPeople: true, Columns: column.Describe(k.columns, k.noun), Deep: storedIn.wantsSizes}
+	policy := toolkit.Policy[storedIn, *storedList[T]]{
+		ForPeople: true, Columns: column.Describe(k.columns, k.noun), Deep: storedIn.wantsSizes,
+		EarlyReads: []*collect.EarlyRead{collect.EarlySearch},
+	}
 	return toolkit.Define(k.noun+"s", title, description, policy, func(s *collect.Session, in storedIn) (*storedList[T], error) {
-		s.ExpectStackFiles()
 		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {
 			return nil, err
@@ -220,7 +222,7 @@ func storedColumns[T storedRow](name column.Column[T], further ...column.Column[
 
 // storedForModel answers the topics volumes and images of list_workloads.
 func storedForModel(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
-	s.ExpectStackFiles()
+	s.Declare(collect.EarlySearch)
 	quiet := s.Isolated() // another machine does not matter if one is named
 	places, inv, err := quiet.DockerPlaces("", "")
 	if err != nil {

@@ -75,7 +75,7 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 		return nil, collect.Errorf(show.InvalidArgument, "%v", err).WithHint("write a range as 8000-8999")
 	}
 	s.Whole = true
-	s.ExpectStackFiles()
+	s.Declare(collect.EarlySearch)
 	place, inv, err := machineOfPorts(s, in.Guest)
 	if err != nil {
 		return nil, err

@@ -59,13 +59,12 @@ const reservedAddress = "reservation"
 var FindTool = toolkit.Define("find", "Find a guest, container, image, address, port or tag",
 	"Searches guests, Docker containers and volumes, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
-	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1"},
+	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1", EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	func(s *collect.Session, in findIn) (*Finds, error) {
 		query, err := parseFindQuery(string(in.Text))
 		if err != nil {
 			return nil, err
 		}
-		s.ExpectStackFiles()
 		places, inv, err := s.DockerPlaces("", "")
 		if err != nil {
 			return nil, err

@@ -29,9 +29,8 @@ type reportIn struct{ toolkit.Common }
 // asked only for what the audit did not need: their routes, SDN and usage history.
 var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdown",
 	"Runs all checks and reports open problems, services with their links, stacks with their images and volumes, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
-	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true},
+	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	func(s *collect.Session, _ reportIn) (*judge.Report, error) {
-		s.ExpectStackFiles()
 		defer overview.Expect(s)()
 		l, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
