@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/show"
 )
 
+// The statuses of a program that timeout has ended, and of one that the shell did not find.
 const (
 	exitTimedOut     = 124
 	exitNotInstalled = 127

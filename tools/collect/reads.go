@@ -75,7 +75,7 @@ func (g Grades) RecordOutput(q question, out Output, err error) {
 	case !g.root.traced:
 	case CauseOf(err).IsLimit():
 		g.Record(q, reply.Excluded)
-	case daemonFault(out, err) != nil && asksRootlessDocker(allowlist.ByID(q.form)): // the machine itself has answered
+	case (hasDaemonHung(out) || isSpoiledByDaemon(err)) && asksRootlessDocker(allowlist.ByID(q.form)): // the machine itself has answered
 		g.Record(q, reply.Answered)
 	case err != nil || Failure(out) != nil:
 		g.Record(q, reply.Failed)

@@ -17,11 +17,10 @@ import (
 // noObject fills the parameter of a bundle whose inspect part is not needed.
 var noObject = strings.Repeat("0", 64)
 
-var (
-	userName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
-	// wrapperError can match no more than the first line, which the daemon cannot begin.
-	wrapperError = regexp.MustCompile(`^(?:/usr/bin/)?(env|timeout|prlimit|setpriv|find): `)
-)
+var userName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
+
+// wrapperError can match no more than the first line, which the daemon cannot begin.
+var wrapperError = regexp.MustCompile(`^(?:/usr/bin/)?(env|timeout|prlimit|setpriv|find): `)
 
 func (p *DockerPlace) isRootlessDocker() bool {
 	return p.Place.UID != "" && p.Place.Runtime == string(runtimes.Docker)

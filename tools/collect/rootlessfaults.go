@@ -37,14 +37,24 @@ func socketOwner(out Output) string {
 // daemonFault returns how the daemon has spoiled a whole bundle. It is nil if the bundle has ended
 // normally, or has failed on its way to the daemon.
 func daemonFault(out Output, err error) error {
-	const exitKilled = 137
 	switch {
-	case (out.Exit == exitTimedOut || out.Exit == exitKilled) && socketOwner(out) != "":
+	case hasDaemonHung(out):
 		return errDaemonHangs
-	case err != nil && spoiledOutput(err) && !errors.As(err, new(*transport.Error)): // as when it is too long
+	case isSpoiledByDaemon(err):
 		return errInvalidAnswer
 	}
 	return nil
+}
+
+// hasDaemonHung reports whether a bundle reached a user's daemon, and then its time limit.
+func hasDaemonHung(out Output) bool {
+	const exitKilled = 137
+	return (out.Exit == exitTimedOut || out.Exit == exitKilled) && socketOwner(out) != ""
+}
+
+// isSpoiledByDaemon reports whether the output of a bundle arrived but is of no use, as when it is too long.
+func isSpoiledByDaemon(err error) bool {
+	return err != nil && spoiledOutput(err) && !errors.As(err, new(*transport.Error))
 }
 
 // hasFaultyDaemon reports whether the error of a place is the doing of a user's daemon.

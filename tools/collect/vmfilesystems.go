@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/show"
 )
 
+// The two commands that measure a VM's filesystems.
 const (
 	agentFilesystemsCommand = "qemu-filesystems"
 	dfCommand               = "qemu-df"

@@ -13,7 +13,6 @@ import (
 const (
 	overviewCommand  = "qemu-overview"
 	processesCommand = "qemu-processes"
-	surveyCommand    = "qemu-survey"
 
 	dockerListCommand = "qemu-docker-ps"
 )

@@ -203,3 +203,6 @@ func (v *VMRoutes) sshFailure(sshErr error) error {
 	}
 	return sshError{failure}
 }
+
+// surveyCommand is the search of a VM with which most of its reads begin.
+const surveyCommand = "qemu-survey"
