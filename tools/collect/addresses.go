@@ -225,30 +225,6 @@ func (s *Session) Networks(arg string) ([]netip.Prefix, error) {
 	return []netip.Prefix{p.Masked()}, s.Permitted(p.Masked())
 }
 
-// The probes: at most maxProbes a call, probesPerMinute a process.
-const (
-	MaxProbes       = 16
-	ProbesPerMinute = 60
-)
-
-// A ProbeBudget counts the probes of the last minute.
-type ProbeBudget struct {
-	mu   sync.Mutex
-	sent []time.Time
-}
-
-// Take counts one more, unless there are enough.
-func (p *ProbeBudget) Take(now time.Time) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.sent = slices.DeleteFunc(p.sent, func(t time.Time) bool { return now.Sub(t) >= time.Minute })
-	if len(p.sent) >= ProbesPerMinute {
-		return false
-	}
-	p.sent = append(p.sent, now)
-	return true
-}
-
 // Sightings are who had which address lately, as this process saw it: a machine that
 // is off for an hour keeps its address, although the kernel's table forgets it, and
 // our own question makes it forget sooner.

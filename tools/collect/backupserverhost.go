@@ -7,17 +7,6 @@ import (
 	"pvelens/tools/parse"
 )
 
-// InventoryIfAny is [Session.Inventory] for a tool that also covers backup servers. If the profile
-// has those and no nodes, the inventory is empty.
-func (s *Session) InventoryIfAny(n Need) (*Inventory, error) {
-	if len(s.Nodes) > 0 || len(s.BackupServers) == 0 {
-		return s.Inventory(n)
-	}
-	inv := &Inventory{}
-	s.SetDirectory(inv)
-	return inv, nil
-}
-
 // BackupServerUpdates is [Session.UpdateFacts] for a backup server.
 func (s *Session) BackupServerUpdates(e *Entry) model.UpdateFacts {
 	v := model.UpdateFacts{Node: model.HostName(e.Dest), BackupServer: true, Now: s.Judged}

@@ -63,9 +63,6 @@ func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T,
 	}
 }
 
-// spoiledOutput reports whether a command ran, but failed or printed what cannot be used.
-func spoiledOutput(err error) bool { return AsError(err).Code == show.Internal }
-
 // retriesInHalves also accepts a timeout, if the call can afford both halves to time out again
 // and still finish.
 func (s *Session) retriesInHalves(id string) func(error) bool {

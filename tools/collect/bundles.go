@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"bytes"
 	"slices"
 	"strconv"
 	"sync"
@@ -69,22 +68,6 @@ func listsAll(ps []byte, ids []string) bool {
 		listed[c.ID] = true
 	}
 	return !slices.ContainsFunc(ids, func(id string) bool { return !listed[id] })
-}
-
-// withoutParts removes the parts from an agent's reply, so that a recording holds each command by itself.
-// BusyBox's df stays, because BusyBox rejects that command.
-func withoutParts(stdout []byte) []byte {
-	if !bytes.Contains(stdout, []byte(`\u0000`)) {
-		return stdout
-	}
-	return reducedAgentReply(stdout, func(out []byte) []byte {
-		parts, own, _ := bundle.Split(out)
-		df := slices.IndexFunc(parts, func(p bundle.Part) bool { return p.Command == dfCommand })
-		if df < 0 {
-			return own
-		}
-		return slices.Concat(bundle.Heading(dfCommand), parts[df].Stdout, bundle.Heading("rest"), own)
-	})
 }
 
 // ExpectCheckup says that the deep checks of a guest will run, and that its recent changes may be

@@ -7,8 +7,6 @@ import (
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/bundle"
 	"pvelens/tools/parse/busybox"
-	"pvelens/tools/parse/procfs"
-	"pvelens/tools/parse/routes"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -37,11 +35,6 @@ func noteBusyBox(p Machine, out Output) bool {
 		toolsOf(p.Entry, p.Guest).busyBox.Store(true)
 	}
 	return rejected
-}
-
-// needsGNU is the limit for a command that BusyBox has rejected.
-func needsGNU(subject, what, program string) *Error {
-	return NotInspectable(subject, what+" needs GNU "+program+", which it lacks")
 }
 
 // searchBusyBoxVM is [Session.searchVM] with the options that BusyBox has.
@@ -94,20 +87,6 @@ func (s *Session) keepBusyBoxParts(p Machine, parts []bundle.Part, running []str
 			keep(dockerListCommand, transport.Result{Stdout: part.Stdout})
 		}
 	}
-}
-
-// busyBoxProxyFiles is [Session.ProxyFiles] for a VM with BusyBox.
-func (s *Session) busyBoxProxyFiles(e *Entry, p *Place, pids []string) (map[procfs.PID]routes.Root, error) {
-	out, err := s.runInGuest(e, p, "busybox", "proxy-config", pids...)
-	switch {
-	case err != nil:
-		return nil, err
-	case bytes.Contains(out.Stderr, []byte("grep: ")):
-		return nil, Errorf(show.Unsupported, "grep could not filter the configuration")
-	case out.Exit != 0: // find has skipped the filters after one that failed
-		return nil, failureOf(out)
-	}
-	return routes.ParseFragments(out.Stdout), nil
 }
 
 // vmTools is what this process has learned about the programs of a VM.

@@ -62,3 +62,18 @@ func (s *Session) CephWithOSDs(c *Cluster) (node string, h Heard[*parse.CephHeal
 	}
 	return node, h
 }
+
+// Ceph asks the first member that answers for the health of the cluster's own Ceph.
+// There is no answer, and no trouble, where no storage lies on it.
+func (s *Session) Ceph(c *Cluster) (node string, h Heard[*parse.CephHealth]) {
+	if c.Cluster == nil || !model.OwnCeph(c.Cluster.Storages) {
+		return "", h
+	}
+	h.Why = "no cluster member is reachable"
+	for _, node := range c.serverFirst() {
+		if e, err := c.At(node); err == nil {
+			return node, s.cephHealth(e)
+		}
+	}
+	return "", h
+}

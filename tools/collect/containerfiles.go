@@ -5,7 +5,6 @@ import (
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/containerstates"
-	"pvelens/tools/parse"
 	"pvelens/tools/parse/containerfiles"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/show"
@@ -27,16 +26,6 @@ func (s *Session) readPods(p *DockerPlace) error {
 	p.Place.Note = "readiness and ingresses are unknown"
 	p.setFromFiles(containers)
 	return nil
-}
-
-// podLogCount estimates the log files of pods. A sandbox has none, but stands for an earlier run.
-func podLogCount(seen parse.Runtimes) int {
-	for _, instance := range seen.Further {
-		if instance.Kind == runtimes.Kubernetes {
-			return len(instance.Cgroups)
-		}
-	}
-	return 0
 }
 
 func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance) error {

@@ -2,7 +2,6 @@ package collect
 
 import (
 	"os"
-	"slices"
 	"time"
 
 	"pvelens/allowlist"
@@ -61,19 +60,17 @@ func (s *Session) storeList(file string, list storedList) {
 	}
 }
 
-// rememberIDs stores the list of root's Docker in a VM, if it has changed.
-func (s *Session) rememberIDs(p *DockerPlace, ids []string) {
-	if p.Place.Type != "qemu" || p.fallback != nil || p.Place.Runtime != "docker" || p.isRootlessDocker() {
-		return
-	}
-	if list := s.storedContainers(p.Guest); !slices.Equal(list.IDs, ids) {
-		list.IDs = ids
-		s.storeList(s.containersFile(p.Guest), list)
-	}
-}
-
 func (s *Session) pauseBundle(p *Place) {
 	list := s.storedContainers(p)
 	list.FailedAt = time.Now()
 	s.storeList(s.containersFile(p), list)
+}
+
+// A SeenContainer is one that root's Docker has listed in some call.
+type SeenContainer struct {
+	Name     string    `json:"name"`
+	Stack    string    `json:"stack,omitempty"`
+	LastSeen time.Time `json:"last_seen"`
+	// Gone is set if a later list lacked it.
+	Gone bool `json:"gone,omitempty"`
 }

@@ -10,22 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// A SeenContainer is one that root's Docker has listed in some call.
-type SeenContainer struct {
-	Name     string    `json:"name"`
-	Stack    string    `json:"stack,omitempty"`
-	LastSeen time.Time `json:"last_seen"`
-	// Gone is set if a later list lacked it.
-	Gone bool `json:"gone,omitempty"`
-}
-
-const (
-	keepGoneFor = 30 * 24 * time.Hour
-	mostGone    = 256
-	// seenPrecision spares calls in quick succession from rewriting the file.
-	seenPrecision = time.Minute
-)
-
 // seenFile is "" if no history is kept.
 func (s *Session) seenFile(p *DockerPlace) string {
 	if p.Guest != nil {
@@ -144,4 +128,15 @@ func (s *Session) stoppedDockerProblem(p *DockerPlace) *Error {
 		e.Message += ", which had " + show.Few(names)
 	}
 	return e
+}
+
+// rememberIDs stores the list of root's Docker in a VM, if it has changed.
+func (s *Session) rememberIDs(p *DockerPlace, ids []string) {
+	if p.Place.Type != "qemu" || p.fallback != nil || p.Place.Runtime != "docker" || p.isRootlessDocker() {
+		return
+	}
+	if list := s.storedContainers(p.Guest); !slices.Equal(list.IDs, ids) {
+		list.IDs = ids
+		s.storeList(s.containersFile(p.Guest), list)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/tools/model"
@@ -265,24 +266,6 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 	return nil
 }
 
-// nodeUnreachable marks an error of a guest's node, which all of its guests share.
-type nodeUnreachable struct{ error }
-
-func (e nodeUnreachable) Unwrap() error { return e.error }
-
-// A verdict is why a place gave no answer, with the status that says so. Without a code
-// it is no problem: nothing is missing, or it is told elsewhere.
-type verdict struct {
-	status     string
-	code       show.Code
-	text, hint string
-}
-
-func (v verdict) Error() string { return v.text }
-
-// Unwrap lets AsError find the code.
-func (v verdict) Unwrap() error { return &Error{Code: v.code, Message: v.text, Hint: v.hint} }
-
 // dockerVerdicts are those on a runtime that was seen to run.
 var dockerVerdicts = map[parse.Trouble]verdict{
 	parse.NoProgram: {model.PlaceDaemonUnreachable, show.Unsupported, "the container runtime is running, but its command is not in root's PATH",
@@ -409,3 +392,39 @@ func (s *Session) readDetails(p *DockerPlace) (told map[string]*parse.ContainerD
 	}
 	return told, vanished
 }
+
+// classifyVM marks why a VM's containers could not be listed as a limit or a failure. Only a
+// scan makes that distinction: a direct question about them stays unanswered either way.
+func (s *Session) classifyVM(p *DockerPlace, err error) {
+	if !p.Brief || p.Place.Type != "qemu" || p.Err == nil {
+		return
+	}
+	switch {
+	case errors.Is(err, errWindows), errors.Is(err, errAppliance):
+		p.Err = NotInspectable(p.Guest.Subject(), err.Error())
+	case p.Guest.Asleep():
+		p.Err = NotInspectable(p.Guest.Subject(), "its state is "+p.Guest.Status)
+	case AgentTroubleOf(err) != parse.NoTrouble:
+		p.Err = s.agentLimit(p.Entry, p.Guest, err)
+	}
+}
+
+// rememberContainers keeps the names of containers and stacks for the command line, under keys such
+// as "stack 104". A Docker host has its destination in place of the VMID.
+func (s *Session) rememberContainers(places []*DockerPlace) {
+	names := map[string][]string{}
+	for _, p := range places {
+		if s.Env.Uncut && p.Place.Status == model.PlaceOK {
+			at := cmp.Or(p.Place.Host, strconv.Itoa(p.Place.Guest))
+			names["container "+at] = append(names["container "+at], show.Each(p.Containers, func(c model.Container) string { return c.Name })...)
+			names["stack "+at] = append(names["stack "+at], show.Each(p.Containers, func(c model.Container) string { return c.Project })...)
+		}
+	}
+	s.addKnown(names)
+}
+
+func (p *DockerPlace) hasRootDocker() bool {
+	return p.Place.Status == model.PlaceOK && p.Place.Runtime == "docker" && !p.isRootlessDocker()
+}
+
+func (p *DockerPlace) isReadAsVM() bool { return p.Place.Type == "qemu" && p.fallback == nil }

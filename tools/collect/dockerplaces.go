@@ -8,44 +8,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// DockerPlaces are the places that an argument names: one guest, one docker host, or
-// all of them. inv is nil where no cluster is needed.
-func (s *Session) DockerPlaces(guest Text, host string) (places []*DockerPlace, inv *Inventory, err error) {
-	switch {
-	case guest != "" && host != "":
-		return nil, nil, Errorf(show.InvalidArgument, "specify either guest or host, not both")
-	case host != "":
-		p, err := s.dockerHost(host)
-		if err != nil {
-			return nil, nil, err
-		}
-		if id := s.knownIdentity(p.Entry); len(s.Nodes) > 0 && (id == nil || id.isGuest()) {
-			inv, _ = s.Isolated().Inventory(NeedContainers) // without one, it is read as a host
-			if g := inv.guestAt(p.Entry); g != nil {
-				return []*DockerPlace{NewDockerPlace(g)}, inv, nil
-			}
-		}
-		return []*DockerPlace{p}, nil, nil
-	}
-	if len(s.Nodes) > 0 {
-		if inv, err = s.Inventory(NeedContainers); err != nil && (guest != "" || len(s.Dockers) == 0) {
-			return nil, nil, err
-		}
-		s.Miss("", err)
-	} else if guest != "" || len(s.Dockers) == 0 {
-		return nil, nil, Errorf(show.Config, "profile %s has no nodes", s.Profile.Name).WithHint("add nodes = [\"HOST\"] to the profile")
-	}
-	if guest != "" {
-		g, err := inv.Find(guest)
-		if err != nil {
-			return nil, nil, err
-		}
-		s.OfflineNodes(g.In, g.Node)
-		return []*DockerPlace{NewDockerPlace(g)}, inv, nil
-	}
-	return s.AllDockerPlaces(inv), inv, nil
-}
-
 // AllDockerPlaces are all guests, also those that cannot be asked now, and the docker
 // hosts.
 func (s *Session) AllDockerPlaces(inv *Inventory) (places []*DockerPlace) {

@@ -171,3 +171,9 @@ func blame(e *Entry, vmid int, err error) error {
 func ownerName(e *Entry, vmid int) string {
 	return show.Either(vmid == NodeNamespace, e.Name(), fmt.Sprint("CT ", vmid))
 }
+
+// maxInits is how many containers one command can read.
+const maxInits = 100
+
+// NodeNamespace takes the place of a VMID for the node's own network namespace.
+const NodeNamespace = 0

@@ -9,9 +9,6 @@ import (
 
 // This file tests the SSH destinations of guests, mostly with commands that a scan sends anyway.
 
-// IsDockerHost reports whether the guest is an entry of docker_hosts.
-func (p *Place) IsDockerHost() bool { return len(p.mergedHosts()) > 0 }
-
 // LostRoute returns the failure of a running guest's own SSH if nothing else can read the guest, or else nil.
 func (s *Session) LostRoute(p *Place) error {
 	if host := s.FallbackHost(p); host != nil {

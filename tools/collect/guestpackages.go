@@ -7,12 +7,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// The statuses of a program that timeout has ended, and of one that the shell did not find.
-const (
-	exitTimedOut     = 124
-	exitNotInstalled = 127
-)
-
 const withoutAPT = "only guests with APT are supported"
 
 // GuestAptState reads the files of APT and dpkg inside a running guest.

@@ -70,3 +70,10 @@ func (s *Session) rememberGuests(c *Cluster) {
 		_ = statefile.Replace(file, "", statefile.JSON(seen))
 	}
 }
+
+const (
+	keepGoneFor = 30 * 24 * time.Hour
+	mostGone    = 256
+	// seenPrecision spares calls in quick succession from rewriting the file.
+	seenPrecision = time.Minute
+)

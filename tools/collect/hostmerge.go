@@ -98,3 +98,6 @@ func (inv *Inventory) guestAt(e *Entry) *Place {
 }
 
 func (s *Session) raisesAlerts() bool { return s.Grades().IsTraced() || s.IsMonitor() }
+
+// IsDockerHost reports whether the guest is an entry of docker_hosts.
+func (p *Place) IsDockerHost() bool { return len(p.mergedHosts()) > 0 }

@@ -43,3 +43,11 @@ func (s *Session) lookAtHost(e *Entry) (parse.Runtimes, error) {
 	}
 	return parse.Sockets(out), nil
 }
+
+func (s *Session) guestRuntimes(guest *Place) (parse.Runtimes, error) {
+	place := Machine{Guest: guest}
+	if err := place.mayAsk(); err != nil {
+		return parse.Runtimes{}, err
+	}
+	return s.Runtimes(place)
+}

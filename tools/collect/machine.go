@@ -69,3 +69,10 @@ func (p *Machine) Reach() error {
 	}
 	return err
 }
+
+func (p Machine) formOf(command string, ids []string) (form string, values []string) {
+	if p.Guest != nil {
+		ids = append([]string{p.Vmid()}, ids...)
+	}
+	return p.Kind() + "-" + command, ids
+}

@@ -7,14 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/netip"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/profiles"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -246,22 +244,6 @@ func (inv *Inventory) namesake(dest string) (found *Cluster, node string) {
 		}
 	}
 	return found, node
-}
-
-// splitName parts a destination into its first label and its domain, without user
-// and port; an address has neither.
-func splitName(dest string) (name, domain string) {
-	dest = profiles.HostPart(dest)
-	if _, err := netip.ParseAddr(dest); err == nil {
-		return "", ""
-	}
-	name, domain, _ = strings.Cut(dest, ".")
-	return name, domain
-}
-
-func shortName(dest string) string {
-	name, _ := splitName(dest)
-	return name
 }
 
 // failure is why a destination has not answered; nil while it still may.

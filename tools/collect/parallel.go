@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
@@ -88,4 +89,22 @@ func By[T comparable, R any](items []T, f func(item T) R) map[T]R {
 		out[items[i]] = r
 	}
 	return out
+}
+
+// errCallOver is the panic that ends work on a call which has been answered or abandoned.
+var errCallOver = errors.New("the call is over")
+
+// OnceValues is that of sync, for what waits for nodes: who comes second waits on a
+// channel and not on a lock, during which the clock of a synctest stands still.
+func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
+	var begun atomic.Bool
+	done, values := make(chan struct{}), sync.OnceValues(f)
+	return func() (A, B) {
+		if begun.Swap(true) {
+			<-done
+		} else {
+			defer close(done)
+		}
+		return values()
+	}
 }

@@ -11,9 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// NodeNamespace takes the place of a VMID for the node's own network namespace.
-const NodeNamespace = 0
-
 // Listeners reads the listening sockets of a node and its running containers, by VMID.
 // A container that could not be read is absent.
 func (s *Session) Listeners(e *Entry) (map[int][]parse.Listener, error) {

@@ -1,12 +1,10 @@
 package collect
 
 import (
-	"slices"
 	"strings"
 	"sync"
 
 	"pvelens/allowlist"
-	"pvelens/tools/model"
 	"pvelens/tools/parse/reply"
 )
 
@@ -22,10 +20,6 @@ func (s *Session) Reads() [][]reply.Read { return s.reads.Batches() }
 
 // InheritReads takes over the reads of another view whose data this one uses.
 func (s *Session) InheritReads(from *Session) { s.reads.Inherit(from.reads.Reads()) }
-
-func questionOf(e *Entry, command string, values []string) question {
-	return question{e: e, form: command, values: strings.Join(values, " ")}
-}
 
 // perGuest holds the IDs of the commands whose first number is a VMID.
 var perGuest = sync.OnceValue(func() map[string]bool {
@@ -115,79 +109,3 @@ var batched = sync.OnceValue(func() map[string]bool {
 	}
 	return ids
 })
-
-// ClusterReads grades the members and files of the inventory, on which checks rely without
-// reading them. Any member can supply a file, so the best reply counts.
-func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
-	add := func(name string, grade reply.Grade) {
-		reads = append(reads, reply.Read{Source: reply.SourceOf("", name), Grade: grade})
-	}
-	for _, command := range []string{"guest-configs", "pools", "ha-state", "cluster-configs", "departures"} {
-		var grades []reply.Grade
-		for _, m := range c.answered {
-			if grade, asked := s.Grades().Of(question{e: m.Entry, form: command}); asked {
-				grades = append(grades, grade)
-			}
-		}
-		if grades != nil {
-			add(command, slices.Min(grades))
-		}
-	}
-	if len(c.withoutConfig()) > 0 {
-		add("guest-configs", reply.Failed)
-	}
-	for _, node := range c.Nodes() {
-		if _, err := c.At(node); err == nil {
-			add("member "+node, reply.Answered)
-		} else if !model.Offline(c.State, node) {
-			add("member "+node, reply.NotAsked)
-		}
-	}
-	// The lists stand in for pvestatd, and corosync.conf tells which cluster an isolated node is from.
-	for _, e := range s.Nodes {
-		for _, command := range []string{"lxc-list", "qemu-list", "corosync"} {
-			q := question{e: e, form: command}
-			if grade, asked := s.Grades().Of(q); asked {
-				reads = append(reads, reply.Read{Source: q.source(), Grade: grade})
-			}
-		}
-	}
-	if c.Cluster == nil {
-		return reads
-	}
-	// One command reads these files, and skips an unreadable one without a word.
-	for file, entries := range map[string]int{
-		"jobs.cfg":        len(c.Cluster.BackupJobs),
-		"replication.cfg": len(c.Cluster.ReplicationJobs),
-		"resources.cfg":   len(c.Cluster.HAResources),
-	} {
-		if entries > 0 {
-			add(file, reply.Answered)
-		} else {
-			add(file, reply.Blank)
-		}
-	}
-	return reads
-}
-
-// StatusReads grades pvestatd's samples of each online node.
-func (s *Session) StatusReads(c *Cluster) map[string]reply.Read {
-	storages := model.StorageFacts{State: c.State}
-	if c.Cluster != nil {
-		storages.Storages = c.Cluster.Storages
-	}
-	quiet := s.Isolated() // the checks report what is stale
-	reads := map[string]reply.Read{}
-	for _, node := range c.Nodes() {
-		if model.Offline(c.State, node) {
-			continue
-		}
-		read := reply.Read{Source: reply.SourceOf(node, "pvestatd")}
-		_, stale := s.SampleAge(c, node)
-		if stale || len(c.Stateless(node, false)) > 0 || quiet.staleStorages(c, node, storages.LastReport(node)) != "" {
-			read.Grade = reply.Failed
-		}
-		reads[node] = read
-	}
-	return reads
-}

@@ -2,7 +2,6 @@ package collect
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -124,56 +123,4 @@ func (s *Session) WithRefusals(err error) error {
 // SudoLacksPrograms reports whether a host's sudo has refused a program, and has not accepted it since.
 func (s *Session) SudoLacksPrograms(host *transport.Host) bool {
 	return s.rejectionsOf(host).lacksPrograms()
-}
-
-// UpToDate returns the hosts that are known to have no reason for a refusal with the cause.
-func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
-	quiet := s.Isolated()
-	hosts = Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *Entry) string {
-		host := e.Host.Load()
-		switch {
-		case host == nil || s.NodeFailure(e) != nil:
-			return ""
-		case cause == show.CauseSudoRefused:
-			return show.If(!s.SudoLacksPrograms(host), e.Name())
-		case host.Become != allowlist.ViaGate: // a gate for files needs no become, and shows only by refusing
-			return show.If(s.IsCallComplete(), e.Name())
-		}
-		gate, err := quiet.GateOf(e)
-		return show.If(err == nil && gate.IsCurrent(), e.Name())
-	})
-	if inv := s.Last(); inv != nil && cause == show.CauseGateOutdated {
-		for _, p := range show.Only(inv.VMsWithSSH(), func(p *Place) bool { return p.Routes(quiet).ReadsOverSSH() }) {
-			hosts = append(hosts, p.route().Destination)
-		}
-	}
-	return hosts
-}
-
-// A Gate is what a gate says about itself.
-type Gate struct {
-	Version string            `json:"version"`
-	SHA256  string            `json:"allowlist_sha256"`
-	Forms   map[string]string `json:"forms"`
-	Allow   allowlist.Reach   `json:"allow"`
-	Logs    string            `json:"logs"` // none, all, or a list
-}
-
-// GateOf asks the gate of a host.
-func (s *Session) GateOf(e *Entry) (gate Gate, err error) {
-	b, err := s.Ask(s.Ctx, e, "gate-version")
-	if err == nil && (json.Unmarshal(b, &gate) != nil || gate.SHA256 == "") {
-		err = Errorf(show.Unsupported, "the gate's version cannot be read").WithHint("%s", allowlist.GateUpdateHint())
-	}
-	return gate, err
-}
-
-// IsCurrent reports whether the gate has every command of this release.
-func (g Gate) IsCurrent() bool {
-	for id, hash := range allowlist.Hashes() {
-		if g.Forms[id] != hash {
-			return g.SHA256 == allowlist.Hash()
-		}
-	}
-	return true
 }

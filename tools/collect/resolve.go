@@ -30,20 +30,6 @@ func (s *Session) remember(inv *Inventory) {
 	s.addKnown(names)
 }
 
-// rememberContainers keeps the names of containers and stacks for the command line, under keys such
-// as "stack 104". A Docker host has its destination in place of the VMID.
-func (s *Session) rememberContainers(places []*DockerPlace) {
-	names := map[string][]string{}
-	for _, p := range places {
-		if s.Env.Uncut && p.Place.Status == model.PlaceOK {
-			at := cmp.Or(p.Place.Host, strconv.Itoa(p.Place.Guest))
-			names["container "+at] = append(names["container "+at], show.Each(p.Containers, func(c model.Container) string { return c.Name })...)
-			names["stack "+at] = append(names["stack "+at], show.Each(p.Containers, func(c model.Container) string { return c.Project })...)
-		}
-	}
-	s.addKnown(names)
-}
-
 // addKnown replaces the given lists of names, and keeps the others.
 func (s *Session) addKnown(names map[string][]string) {
 	for len(names) > 0 {
@@ -259,8 +245,6 @@ func (inv *Inventory) Storage(arg string) (id string, at Site, err error) {
 	id, err = inv.StorageID(name)
 	return id, at, err
 }
-
-func Digits(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
 func (c *Cluster) Config(vmid int) *parse.GuestConfig { return model.ConfigOf(c.Configs, vmid) }
 

@@ -17,8 +17,6 @@ import (
 // noObject fills the parameter of a bundle whose inspect part is not needed.
 var noObject = strings.Repeat("0", 64)
 
-var userName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
-
 // wrapperError can match no more than the first line, which the daemon cannot begin.
 var wrapperError = regexp.MustCompile(`^(?:/usr/bin/)?(env|timeout|prlimit|setpriv|find): `)
 
@@ -134,22 +132,6 @@ func withoutUserName(out Output) (Output, error) {
 		return out, NotInspectable("", "reading it needs GNU's env and find, and util-linux")
 	}
 	return out, failureOf(withoutLogText(out))
-}
-
-// readRootlessLog takes a UID and a container's ID after any VMID.
-func (s *Session) readRootlessLog(p Machine, values []string) (log logOutput, err error) {
-	id := p.Kind() + "-" + string(RootlessDockerLog)
-	withLines := func(lines string) []string { return append(slices.Clone(values), lines) }
-	if p.Kind() != "qemu" {
-		log.Output, err = s.Exec(s.Ctx, p.Entry, id, withLines("1000")...)
-	} else if log.Output, err = s.readLogInVM(p, id, withLines("1000")); err == errReplyTooLarge {
-		log.limit = 100
-		log.Output, err = s.readLogInVM(p, id, withLines("100"))
-	}
-	if err == nil {
-		log.Output, err = withoutUserName(log.Output)
-	}
-	return splitContainerOutput(log), err
 }
 
 // RootlessDaemons returns a place for each rootless Docker daemon of a machine, for use with

@@ -1,38 +1,19 @@
 package collect
 
 import (
-	"bytes"
 	"errors"
 
-	"pvelens/allowlist"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
-	"pvelens/transport"
 )
 
 // Any user can make their own Docker daemon hang or answer wrongly. This file keeps that from counting as a
 // failure of the machine, which would stop the heartbeat and hold the alerts about root's containers.
 
-// rootlessLimit is the time limit that the commands for a user's daemon set themselves.
-const rootlessLimit = "7 s"
-
 var (
 	errDaemonHangs   = verdict{model.PlaceDaemonUnreachable, show.Timeout, "the daemon did not answer within " + rootlessLimit, ""}
 	errInvalidAnswer = verdict{model.PlaceDaemonUnreachable, show.HostUnreachable, "the daemon gave no valid answer", ""}
 )
-
-func asksRootlessDocker(f allowlist.Form) bool {
-	_, precondition := f.After()
-	return precondition == rootlessDocker
-}
-
-// socketOwner returns the name that a bundle prints just before it asks the daemon, or "".
-func socketOwner(out Output) string {
-	if name, _, _ := bytes.Cut(out.Stdout, []byte("\n")); userName.Match(name) {
-		return string(name)
-	}
-	return ""
-}
 
 // daemonFault returns how the daemon has spoiled a whole bundle. It is nil if the bundle has ended
 // normally, or has failed on its way to the daemon.
@@ -44,17 +25,6 @@ func daemonFault(out Output, err error) error {
 		return errInvalidAnswer
 	}
 	return nil
-}
-
-// hasDaemonHung reports whether a bundle reached a user's daemon, and then its time limit.
-func hasDaemonHung(out Output) bool {
-	const exitKilled = 137
-	return (out.Exit == exitTimedOut || out.Exit == exitKilled) && socketOwner(out) != ""
-}
-
-// isSpoiledByDaemon reports whether the output of a bundle arrived but is of no use, as when it is too long.
-func isSpoiledByDaemon(err error) bool {
-	return err != nil && spoiledOutput(err) && !errors.As(err, new(*transport.Error))
 }
 
 // hasFaultyDaemon reports whether the error of a place is the doing of a user's daemon.

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/parse/busybox"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
 	"pvelens/tools/show"
@@ -82,17 +81,16 @@ func (s *Session) containerProxyFiles(p Machine, pids []string, wanted map[procf
 	return slices.Concat(listing, slices.Concat(tokens...)), nil
 }
 
-// filtered rejects the output of a filter that gave up, which only its message tells from a missing file.
-func filtered(out Output, err error) ([]byte, error) {
+// busyBoxProxyFiles is [Session.ProxyFiles] for a VM with BusyBox.
+func (s *Session) busyBoxProxyFiles(e *Entry, p *Place, pids []string) (map[procfs.PID]routes.Root, error) {
+	out, err := s.runInGuest(e, p, "busybox", "proxy-config", pids...)
 	switch {
 	case err != nil:
 		return nil, err
-	case busybox.Rejected(out.Stdout, out.Stderr):
-		return nil, needsGNU("", "reading the configuration", "find")
-	case bytes.Contains(out.Stderr, []byte("grep: ")), len(out.Stdout) > 0 && !bytes.HasSuffix(out.Stdout, []byte{0}):
+	case bytes.Contains(out.Stderr, []byte("grep: ")):
 		return nil, Errorf(show.Unsupported, "grep could not filter the configuration")
-	case out.Exit > 2, len(out.Stdout) == 0 && (len(out.Stderr) > 0 || out.Exit == 2):
+	case out.Exit != 0: // find has skipped the filters after one that failed
 		return nil, failureOf(out)
 	}
-	return out.Stdout, nil
+	return routes.ParseFragments(out.Stdout), nil
 }

@@ -3,7 +3,6 @@ package collect
 import (
 	"cmp"
 
-	"pvelens/tools/model"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
@@ -40,12 +39,6 @@ func (s *Session) DockerObjects(p *DockerPlace) (stackfiles.Objects, error) {
 	}
 	return s.readObjects(p)
 }
-
-func (p *DockerPlace) hasRootDocker() bool {
-	return p.Place.Status == model.PlaceOK && p.Place.Runtime == "docker" && !p.isRootlessDocker()
-}
-
-func (p *DockerPlace) isReadAsVM() bool { return p.Place.Type == "qemu" && p.fallback == nil }
 
 // searchDisks is composeFiles with the further filesystems that hold a known stack.
 func (s *Session) searchDisks(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {

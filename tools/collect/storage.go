@@ -175,8 +175,6 @@ func zpoolsOf(s *Session, c *Cluster, e *Entry, inactive []string, v *model.Stor
 	return ""
 }
 
-func ignoreProblem(string, error) {}
-
 // LogicalVolumes reads a node's LVM volumes, and reports whether the list is complete. The
 // caller decides whether a failure is a problem.
 func (s *Session) LogicalVolumes(c *Cluster, e *Entry) (parse.LVM, bool) {

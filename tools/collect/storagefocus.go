@@ -108,23 +108,6 @@ func (f *storageFocus) isSettledBy(v *model.Backups) bool {
 	return len(jobs) > 0
 }
 
-// reportSkipped names the backup storages that were too slow. They make the result incomplete if
-// they could change its verdict.
-func (s *Session) reportSkipped(v *model.Backups) {
-	focus := s.storageFocus()
-	for _, src := range v.Sources {
-		if focus == nil || src.Problem.Cause != show.CauseNotInspectable {
-			continue
-		}
-		skipped := Error(src.Problem)
-		if focus.isService || focus.isSettledBy(v) {
-			s.Tolerate(skipped.Node, skipped.About(model.StorageSubject(v.Name, src.Node, show.Clean(src.Storage), src.Shared)))
-		} else {
-			s.Miss(skipped.Node, skipped.WithCause(""))
-		}
-	}
-}
-
 // A listing names the contents of one storage on one node.
 type listing struct {
 	cluster *Cluster

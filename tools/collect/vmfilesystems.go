@@ -10,12 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// The two commands that measure a VM's filesystems.
-const (
-	agentFilesystemsCommand = "qemu-filesystems"
-	dfCommand               = "qemu-df"
-)
-
 // measureVM asks one source after another until nothing is unmeasured: the df of the survey, a df
 // that includes ZFS, and the agent itself, which needs no program but leaves out ZFS on Linux.
 func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error) {

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/bundle"
+	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/show"
 )
 
@@ -168,4 +169,30 @@ func (s *Session) readLogInVM(p Machine, id string, values []string) (Output, er
 		return inner, Errorf(show.Timeout, "%s exceeded its time limit in the guest", id)
 	}
 	return inner, err
+}
+
+// podLogCount estimates the log files of pods. A sandbox has none, but stands for an earlier run.
+func podLogCount(seen parse.Runtimes) int {
+	for _, instance := range seen.Further {
+		if instance.Kind == runtimes.Kubernetes {
+			return len(instance.Cgroups)
+		}
+	}
+	return 0
+}
+
+// readRootlessLog takes a UID and a container's ID after any VMID.
+func (s *Session) readRootlessLog(p Machine, values []string) (log logOutput, err error) {
+	id := p.Kind() + "-" + string(RootlessDockerLog)
+	withLines := func(lines string) []string { return append(slices.Clone(values), lines) }
+	if p.Kind() != "qemu" {
+		log.Output, err = s.Exec(s.Ctx, p.Entry, id, withLines("1000")...)
+	} else if log.Output, err = s.readLogInVM(p, id, withLines("1000")); err == errReplyTooLarge {
+		log.limit = 100
+		log.Output, err = s.readLogInVM(p, id, withLines("100"))
+	}
+	if err == nil {
+		log.Output, err = withoutUserName(log.Output)
+	}
+	return splitContainerOutput(log), err
 }

@@ -124,3 +124,9 @@ func asAgentFilesystems(result transport.Result) ([]byte, error) {
 	}
 	return json.Marshal(map[string][]row{"result": rows})
 }
+
+// The two commands that measure a VM's filesystems.
+const (
+	agentFilesystemsCommand = "qemu-filesystems"
+	dfCommand               = "qemu-df"
+)

@@ -1,0 +1,92 @@
+package collect
+
+import (
+	"pvelens/tools/model"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// Replication reads how the replication of a node's guests went; nil when that is not
+// known, or nothing is replicated.
+func (s *Session) Replication(c *Cluster, e *Entry) []parse.ReplicationState {
+	if c.Cluster == nil || len(c.Cluster.ReplicationJobs) == 0 {
+		return nil
+	}
+	return Tell(s, e, "replication", parse.ReplicationStates).Value
+}
+
+// HealthView reads what a cluster's health is told from, all at once: the votes
+// from one member, and from each node its versions, memory and clock.
+func (s *Session) HealthView(inv *Inventory, c *Cluster) model.ClusterFacts {
+	v := model.ClusterFacts{Display: c.Name, Cluster: c.View(inv), Now: s.Judged, AsOf: !s.Judged.Equal(s.Begun)}
+	if c.Cluster != nil {
+		managed := show.Only(c.Cluster.HAResources, func(r parse.HAResource) bool { return model.HAManages(&r) })
+		v.Resources = show.Ptr(len(managed))
+		v.Requested = map[string]string{}
+		for _, r := range c.Cluster.HAResources {
+			v.Requested[r.SID] = r.State
+		}
+	}
+	Together(
+		func() { v.Facts = By(c.Nodes(), func(node string) model.NodeFacts { return s.nodeFacts(c, node) }) },
+		func() { v.Corosync, v.Quorum = s.QuorumOf(c) },
+	)
+	return v
+}
+
+// QuorumOf reads the votes: corosync's own word from the first member that gives
+// it, and the configuration. Without root there is only the latter, which is
+// enough unless a QDevice votes. A lone node has none.
+func (s *Session) QuorumOf(c *Cluster) (conf *parse.Corosync, votes *parse.Quorum) {
+	if c.Lone {
+		return nil, nil
+	}
+	failed := error(Errorf(show.HostUnreachable, "quorum: no cluster member is reachable"))
+	Together(
+		func() { conf = Tell(s, c.Server, "corosync", parse.ParseCorosync).Value },
+		func() {
+			for _, node := range c.serverFirst() {
+				e, err := c.At(node)
+				if err != nil {
+					continue
+				}
+				votes, failed = Hear(s, e, "quorum", parse.ParseQuorum)
+				if failed == nil || AsError(failed).Code == show.PermissionDenied || s.Ctx.Err() != nil {
+					return
+				}
+			}
+		},
+	)
+	if failed != nil && conf != nil && conf.QDevice == nil {
+		note := *AsError(failed)
+		s.Note(c.Server.Name(), note.WithHint("votes were calculated from corosync.conf and the member list instead"))
+	} else {
+		s.Miss(c.Server.Name(), failed)
+	}
+	return conf, votes
+}
+
+// nodeFacts asks a node.
+func (s *Session) nodeFacts(c *Cluster, node string) (f model.NodeFacts) {
+	e, why := s.EntryOf(c, node)
+	if e == nil {
+		return model.NodeFacts{Reason: why}
+	}
+	Together(
+		func() { f.Version = Tell(s, e, "node-packages", parse.ParsePackages).Value.PVE },
+		func() { f.Proc = Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
+		func() {
+			// It only softens a finding, so that it is missing takes nothing away.
+			stamps := Told(s, e, "stamps", parse.Stamps, func(string, error) {}).Value
+			f.Upgraded = model.ModifiedAt(stamps, model.DpkgStatusFile)
+		},
+		func() {
+			if t, err := s.clock(e); err != nil {
+				s.Miss(node, err)
+			} else {
+				f.Clock = &t
+			}
+		},
+	)
+	return f
+}

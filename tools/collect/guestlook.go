@@ -1,0 +1,127 @@
+package collect
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/model"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// Snapshots are a guest's snapshots, as its configuration tells them. The tasks of
+// its node are read only where one is unfinished, to see whether one is at it.
+func (s *Session) Snapshots(p *Place) []model.Snapshot {
+	rows := model.SnapshotRows(*p.Config, s.Judged)
+	if !slices.ContainsFunc(rows, model.Snapshot.Unfinished) {
+		return rows
+	}
+	e, err := p.In.At(p.Node)
+	if err != nil {
+		s.Miss(p.Node, Wrapf(err, "could not check for running snapshot tasks of %s", p.Who()))
+		return rows
+	}
+	model.Explain(rows, s.Tasks(e).Value.Tasks, p.VMID, p.Filed().Boot())
+	return rows
+}
+
+// Look reads what its node tells about a guest, all at once; the node's tasks
+// only when they are wanted.
+func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
+	l := p.Filed()
+	l.Now = s.Judged
+	e, err := p.In.At(p.Node)
+	if err != nil {
+		l.NotAsked = AsError(err).Message
+		if !model.Quorate(p.In.State) && model.Offline(p.In.State, p.Node) {
+			l.NotAsked = "the cluster has no quorum, so the state of node " + p.Node + " is unknown"
+		}
+		if !model.Offline(p.In.State, p.Node) {
+			s.Miss(p.Node, err)
+		}
+		return l
+	}
+	jobs := []func(){}
+	if tasks {
+		jobs = append(jobs, func() { l.Tasks = s.Tasks(e).Value.Tasks })
+		if l.ArrivingLock() {
+			jobs = append(jobs, func() { l.Elsewhere, l.NotRead = s.tasksElsewhere(p) })
+		}
+	}
+	if !p.Template {
+		jobs = append(jobs, func() {
+			h := Tell(s, e, p.Type+"-status", parse.StatusCurrent, p.Node, fmt.Sprint(p.VMID))
+			l.Status, l.NotAsked = h.Value, h.Why
+		})
+	}
+	if p.Status != model.Stopped && !p.Template {
+		jobs = append(jobs, func() { // a node with cgroup v1 has none of the files: pvestatd's figures stand
+			l.Cgroup = Tell(s, e, p.Type+"-cgroup", parse.CgroupOf(p.Type, p.VMID), fmt.Sprint(p.VMID)).Value
+			if l.Cgroup != nil {
+				l.Sustained = l.Cgroup.Sustained
+			}
+		})
+	}
+	if p.Type == "qemu" && p.Status == model.Running {
+		jobs = append(jobs, func() { l.Agent, l.AgentState = s.agentDisks(e, p) })
+	}
+	Together(jobs...)
+	l.AgentWorked = l.AgentUnresponsive() && p.Routes(s).AgentWorked(e)
+	return l
+}
+
+// tasksElsewhere reads the tasks of the nodes that a guest is not on, and names those
+// that did not tell.
+func (s *Session) tasksElsewhere(p *Place) (tasks []parse.Task, silent []string) {
+	nodes := show.Only(p.In.Nodes(), func(n string) bool { return n != p.Node })
+	for i, read := range Each(nodes, func(node string) []parse.Task {
+		e, err := p.In.At(node)
+		if err != nil {
+			return nil
+		}
+		return s.Tasks(e).Value.Tasks
+	}) {
+		if read == nil {
+			silent = append(silent, nodes[i])
+		}
+		tasks = append(tasks, read...)
+	}
+	return tasks, silent
+}
+
+// agentDisks asks a VM's agent for its filesystems, unless it must not be asked.
+func (s *Session) agentDisks(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble) {
+	if _, reason := p.Unreadable(); reason != "" {
+		return nil, parse.NoTrouble
+	}
+	filesystems, trouble, err := s.VMFilesystems(e, p)
+	if err == nil { // the status says that the agent responds only if it has
+		return filesystems, s.agentBesideSSH(e, p, false)
+	}
+	if trouble == parse.AgentBlocked || trouble == parse.AgentUnsupported {
+		s.Note(p.Node, err) // the guest refuses, so there is nothing to read
+	} else {
+		s.Miss(p.Node, err)
+	}
+	return filesystems, trouble
+}
+
+// NeighbourAddresses returns the IPv4 addresses at which a guest's node has seen its MAC
+// addresses. It is empty if the neighbour table cannot be read.
+func (s *Session) NeighbourAddresses(p *Place) []netip.Addr {
+	e, err := p.In.At(p.Node)
+	if err != nil || p.Config == nil {
+		return nil
+	}
+	nics := p.Config.Current.AllNICs()
+	var out []netip.Addr
+	for _, n := range Told(s, e, "neighbours", parse.Neighbours, s.Note).Value {
+		owns := func(nic parse.GuestNIC) bool { return strings.EqualFold(nic.MAC, n.MAC) }
+		if n.MAC != "" && n.Addr.Is4() && slices.ContainsFunc(nics, owns) {
+			out = append(out, n.Addr)
+		}
+	}
+	return out
+}

@@ -1,0 +1,141 @@
+package collect
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+// ContainerFilesystems runs df in an LXC container.
+func (s *Session) ContainerFilesystems(e *Entry, p *Place) ([]parse.GuestFilesystem, error) {
+	if s.ContainerFrozen(e, p.VMID) {
+		return nil, NotInspectable(p.Subject(), containerFrozen)
+	}
+	var filesystems []parse.GuestFilesystem
+	err := s.lookInto(MachineAt(e, p))
+	if err == nil {
+		filesystems, err = Hear(s, e, "lxc-df", parse.DiskFree, fmt.Sprint(p.VMID))
+	}
+	switch {
+	case errors.Is(err, transport.ErrNotRecorded):
+		return nil, notRecorded("lxc-df")
+	case errors.As(err, new(automountError)):
+		return nil, NotInspectable(p.Subject(), "measuring its volumes could trigger an automount")
+	case CauseOf(err) == show.CauseNotInstalled:
+		return nil, NotInspectable(p.Subject(), "df is not installed in the container")
+	}
+	return filesystems, err
+}
+
+// batchContaining splits pids into batches of maxInits, and returns the one that holds pid.
+func batchContaining(pids []string, pid string) []string {
+	start := slices.Index(pids, pid) / maxInits * maxInits
+	return pids[start:min(start+maxInits, len(pids))]
+}
+
+// containerInits returns the PID of a running container's init process, and the batch of init
+// PIDs in which the node-wide commands read it.
+func (s *Session) containerInits(e *Entry, vmid int) (pid string, batch []string, err error) {
+	processes, err := Hear(s, e, "lxc-services", parse.LXCServices)
+	if err = cmp.Or(err, s.Omitted(e, "lxc-services", vmid)); err != nil {
+		return "", nil, err
+	}
+	pid = processes[vmid].First
+	if pid == "" {
+		return "", nil, Errorf(show.Unsupported, "the init process of CT %d is not visible from the node", vmid)
+	}
+	pids, _ := Once(s, question{e: e, form: "container inits"}, func() ([]string, error) {
+		inits := show.Each(slices.Collect(maps.Values(processes)), func(r parse.Runtimes) string { return r.First })
+		slices.Sort(inits)
+		return slices.DeleteFunc(inits, func(pid string) bool { return pid == "" }), nil
+	})
+	return pid, batchContaining(pids, pid), nil
+}
+
+// containerSystems runs a command over all running containers of a node, and returns the
+// result together with one container's init PID.
+func (s *Session) containerSystems(e *Entry, command string, vmid int) (all parse.GuestSystems, pid string, err error) {
+	pid, batch, err := s.containerInits(e, vmid)
+	if err != nil {
+		return all, "", err
+	}
+	all, err = hearInBatch(s, e, command, parse.ReadGuestSystems, batch, pid, vmid)
+	return all, pid, err
+}
+
+// ContainerMounts returns the disk and network mounts of a running LXC container, read from
+// its node without entering it.
+func (s *Session) ContainerMounts(e *Entry, vmid int) ([]parse.SystemMount, error) {
+	all, pid, err := s.containerSystems(e, "lxc-mount-tables", vmid)
+	if err == nil && all.ByInit[pid].Mounts == nil {
+		err = Errorf(show.Internal, "the mount table of CT %d could not be read", vmid)
+	}
+	return all.ByInit[pid].Mounts, err
+}
+
+// ContainerFrozen reports whether an LXC container is known to be frozen. A command that
+// entered it would hang.
+func (s *Session) ContainerFrozen(e *Entry, vmid int) bool {
+	all, _, _ := s.containerSystems(e, "lxc-mount-tables", vmid)
+	return all.Frozen[vmid]
+}
+
+func (s *Session) containerFiles(e *Entry, p *Place) (parse.GuestSystem, error) {
+	all, pid, err := s.containerSystems(e, "lxc-system-files", p.VMID)
+	system, found := all.ByInit[pid]
+	if err == nil && !found {
+		err = NotInspectable(p.Subject(), "it has no readable fstab or OS release file")
+	}
+	return system, err
+}
+
+// ContainerUnitLinks returns the enabled and active services of a running LXC container, read
+// from its node without entering it.
+func (s *Session) ContainerUnitLinks(e *Entry, vmid int) (parse.UnitLinks, error) {
+	pid, batch, err := s.containerInits(e, vmid)
+	if err != nil {
+		return parse.UnitLinks{}, err
+	}
+	all, err := hearInBatch(s, e, "lxc-unit-links", parse.ContainerUnitLinks, batch, pid, vmid)
+	return all[pid], err
+}
+
+// DiskFree is what df says inside a container of Proxmox that mounts nothing on demand:
+// that of BusyBox would mount it.
+func (s *Session) DiskFree(e *Entry, p *Place) Heard[[]parse.GuestFilesystem] {
+	filesystems, err := s.ContainerFilesystems(e, p)
+	if err != nil {
+		s.Miss(e.Name(), err)
+		return Heard[[]parse.GuestFilesystem]{Why: AsError(err).Message, Cause: CauseOf(err)}
+	}
+	return Heard[[]parse.GuestFilesystem]{Value: filesystems, Ok: true}
+}
+
+// lookInto sees what a container of Proxmox mounts on demand: its first process shows
+// that to the node.
+func (s *Session) lookInto(p Machine) error {
+	seen, err := s.lxcRuntimes(p)
+	switch {
+	case err != nil:
+		return err
+	case seen.First == "":
+		return Errorf(show.Unsupported, "the init process of CT %s was not found, so its automounts are unknown", p.Vmid())
+	}
+	_, err = Hear(s, p.Entry, "lxc-automounts", parse.OnDemand, seen.First, p.Vmid())
+	return err
+}
+
+// lxcRuntimes enters no container: one look at a node's processes shows all of them.
+func (s *Session) lxcRuntimes(p Machine) (parse.Runtimes, error) {
+	all, err := Hear(s, p.Entry, "lxc-services", parse.LXCServices)
+	if err == nil {
+		err = s.Omitted(p.Entry, "lxc-services", p.Guest.VMID)
+	}
+	return all[p.Guest.VMID], err
+}

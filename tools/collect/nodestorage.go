@@ -1,0 +1,66 @@
+package collect
+
+import (
+	"slices"
+	"sync"
+
+	"pvelens/tools/model"
+	"pvelens/tools/parse"
+	"pvelens/tools/parse/reply"
+)
+
+// LVMOn reports whether storage.cfg has LVM on a node; elsewhere lvs would read the
+// labels of disks for nothing. Where pvestatd works, it reads them every ten seconds
+// for that, so lvs, which does the same, wakes no disk.
+func (s *Session) LVMOn(c *Cluster, node string, e *Entry) bool {
+	on := c.Cluster != nil && slices.ContainsFunc(c.Cluster.Storages, func(st parse.StorageConfig) bool {
+		return (st.Type == "lvm" || st.Type == "lvmthin") && !st.Disabled && model.OnNode(st, node)
+	})
+	if on && s.Unreported(c, node) == nil {
+		s.NoteAwake(e, LVMDisks, "")
+	}
+	return on
+}
+
+// AwakePools returns those of a node's pools that ZFS can be asked for without waking
+// a disk: pvestatd asks for the same every ten seconds, or else no disk sleeps.
+func (s *Session) AwakePools(c *Cluster, node string, e *Entry, states map[string]string, disks func() ([]model.DiskFacts, string)) (awake []string) {
+	var polled []string
+	if s.Unreported(c, node) == nil {
+		polled = c.ZFSPools(node)
+	}
+	noneSleeps := sync.OnceValue(func() bool {
+		list, _ := disks() // nil when they are not known
+		return list != nil && !slices.ContainsFunc(list, model.DiskFacts.MaySleep)
+	})
+	for pool := range states {
+		if slices.Contains(polled, pool) || noneSleeps() {
+			s.NoteAwake(e, ZFSPool, pool)
+			awake = append(awake, pool)
+		}
+	}
+	slices.Sort(awake)
+	return awake
+}
+
+// StatusReads grades pvestatd's samples of each online node.
+func (s *Session) StatusReads(c *Cluster) map[string]reply.Read {
+	storages := model.StorageFacts{State: c.State}
+	if c.Cluster != nil {
+		storages.Storages = c.Cluster.Storages
+	}
+	quiet := s.Isolated() // the checks report what is stale
+	reads := map[string]reply.Read{}
+	for _, node := range c.Nodes() {
+		if model.Offline(c.State, node) {
+			continue
+		}
+		read := reply.Read{Source: reply.SourceOf(node, "pvestatd")}
+		_, stale := s.SampleAge(c, node)
+		if stale || len(c.Stateless(node, false)) > 0 || quiet.staleStorages(c, node, storages.LastReport(node)) != "" {
+			read.Grade = reply.Failed
+		}
+		reads[node] = read
+	}
+	return reads
+}
