@@ -32,7 +32,7 @@ func TestEveryFloodingContainerIsLeftOutOfASource(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	inv, err := s.Inventory(0)
+	inv, err := collect.ReadInventory(s, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TestAFormIsNeverSentToAnotherNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := s.Inventory(0); err != nil {
+	if _, err := collect.ReadInventory(s, 0); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Ask(s.Ctx, s.Nodes[0], "lxc-status", "pve3", "120"); err == nil || !strings.Contains(err.Error(), "is for node pve3") {
@@ -134,26 +134,26 @@ func readContainers(t *testing.T, env *collect.Env, id string, vmids ...int) (er
 		t.Fatal(err)
 	}
 	defer s.Close()
-	inv, err := s.Inventory(collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s, collect.NeedConfigs)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, _ := s.EntryOf(inv.Clusters[0], "birch")
+	e, _ := collect.EntryOf(s, inv.Clusters[0], "birch")
 	for _, p := range inv.Places(inv.Clusters[0]) {
 		if !slices.Contains(vmids, p.VMID) {
 			continue
 		}
 		switch id {
 		case "lxc-system-files", "lxc-mount-tables":
-			_, err = s.GuestSystem(e, p)
+			_, err = collect.ReadSystem(s, e, p)
 		case "lxc-unit-links":
-			_, err = s.ContainerUnitLinks(e, p.VMID)
+			_, err = collect.ReadUnitLinks(s, e, p.VMID)
 		case "lxc-resolvers":
-			_, err = s.ContainerResolvers(e)
+			_, err = collect.ReadResolvers(s, e)
 		case "lxc-routes":
-			_, err = s.ContainerNetworks(e)
+			_, err = collect.ReadContainerNetworks(s, e)
 		case "listeners":
-			_, err = s.Listeners(e)
+			_, err = collect.ReadListeners(s, e)
 		}
 		errs = append(errs, collect.ErrorFor(p.VMID, err))
 	}

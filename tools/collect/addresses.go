@@ -23,11 +23,11 @@ type DynamicNIC struct {
 	Anywhere bool // it may be on other networks too
 }
 
-// Permitted refuses addresses and networks that the profile does not permit.
-func (s *Session) Permitted(p netip.Prefix) error {
+// CheckPermitted refuses addresses and networks that the profile does not permit.
+func CheckPermitted(s *Session, p netip.Prefix) error {
 	if len(s.Profile.PermittedNetworks) == 0 {
 		own := `"10.0.0.0/24"`
-		if found := s.OwnNetworks(); len(found) > 0 {
+		if found := ReadOwnNetworks(s); len(found) > 0 {
 			own = `"` + strings.Join(show.Texts(found), `", "`) + `"`
 		}
 		return Errorf(show.Config, "profile %s has no permitted_networks, so no address can be checked", s.Profile.Name).
@@ -46,15 +46,15 @@ func (s *Session) Permitted(p netip.Prefix) error {
 		WithHint("permitted networks: %s; after adding one, check the profile with `pvelens doctor`", strings.Join(show.Texts(s.Profile.PermittedNetworks), ", "))
 }
 
-// OwnNetworks are the networks in which the nodes have addresses on bridges and VLANs,
+// ReadOwnNetworks are the networks in which the nodes have addresses on bridges and VLANs,
 // as far as nodes answer, and the private ones in which guests are configured: what
 // permitted_networks would name.
-func (s *Session) OwnNetworks() []netip.Prefix {
-	inv, err := s.Inventory(NeedConfigs)
+func ReadOwnNetworks(s *Session) []netip.Prefix {
+	inv, err := ReadInventory(s, NeedConfigs)
 	if err != nil {
 		return nil
 	}
-	sites, _ := s.SitesOf(inv, "")
+	sites, _ := ChooseSites(s, inv, "")
 	links := Each(sites, func(at Site) []parse.Link {
 		e, err := at.Cluster.At(at.Node)
 		if err != nil {
@@ -159,8 +159,8 @@ func ModeText(n parse.GuestNIC) string {
 	return n.Key + ", configured in the guest"
 }
 
-// Observed asks one running guest for its interfaces.
-func (s *Session) Observed(p *Place) ([]parse.GuestInterface, error) {
+// ReadInterfaces asks one running guest for its interfaces.
+func ReadInterfaces(s *Session, p *Place) ([]parse.GuestInterface, error) {
 	if p.Status != model.Running {
 		return nil, Errorf(show.NotFound, "its state is %s", p.Status)
 	}
@@ -210,11 +210,11 @@ func ParseAddress(s string) (netip.Addr, error) {
 	return a, nil
 }
 
-// Networks are the permitted networks, or the one that is asked for.
-func (s *Session) Networks(arg string) ([]netip.Prefix, error) {
+// ChooseNetworks are the permitted networks, or the one that is asked for.
+func ChooseNetworks(s *Session, arg string) ([]netip.Prefix, error) {
 	if arg == "" {
 		if len(s.Profile.PermittedNetworks) == 0 {
-			return nil, s.Permitted(netip.Prefix{})
+			return nil, CheckPermitted(s, netip.Prefix{})
 		}
 		return s.Profile.PermittedNetworks, nil
 	}
@@ -222,7 +222,7 @@ func (s *Session) Networks(arg string) ([]netip.Prefix, error) {
 	if err != nil {
 		return nil, Errorf(show.InvalidArgument, "network must be in CIDR notation, such as 10.0.0.0/24")
 	}
-	return []netip.Prefix{p.Masked()}, s.Permitted(p.Masked())
+	return []netip.Prefix{p.Masked()}, CheckPermitted(s, p.Masked())
 }
 
 // Sightings are who had which address lately, as this process saw it: a machine that

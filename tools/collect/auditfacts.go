@@ -5,9 +5,9 @@ import (
 	"pvelens/tools/parse"
 )
 
-// AuditFacts returns what a cluster's files say about the given guests, which must have a
+// AuditFactsOf returns what a cluster's files say about the given guests, which must have a
 // configuration. It sends no command.
-func (s *Session) AuditFacts(inv *Inventory, c *Cluster, places []*Place) *model.AuditFacts {
+func AuditFactsOf(s *Session, inv *Inventory, c *Cluster, places []*Place) *model.AuditFacts {
 	facts := &model.AuditFacts{
 		Name:      inv.Label(c),
 		Firewalls: c.Firewalls,

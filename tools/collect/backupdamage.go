@@ -12,8 +12,8 @@ import (
 // recentDamage is how long a failed verification is presumed to matter if later logs cannot be read.
 const recentDamage = 30 * 24 * time.Hour
 
-// taskFaults searches the task logs for causes, if a verification or a job's last run needs one.
-func (s *Session) taskFaults(e *Entry, failures []parse.PBSLogEntry, server *model.BackupServer) map[parse.PBSTask]parse.PBSTaskFaults {
+// readTaskFaults searches the task logs for causes, if a verification or a job's last run needs one.
+func readTaskFaults(s *Session, e *Entry, failures []parse.PBSLogEntry, server *model.BackupServer) map[parse.PBSTask]parse.PBSTaskFaults {
 	troubled := slices.ContainsFunc(server.Jobs, func(job parse.PBSJob) bool {
 		result := server.States[job.PBSJobID].Result
 		return result == parse.PBSFailed || result == parse.PBSWarnings
@@ -21,11 +21,11 @@ func (s *Session) taskFaults(e *Entry, failures []parse.PBSLogEntry, server *mod
 	if !troubled && len(failures) == 0 {
 		return nil
 	}
-	return Told(s, e, "pbs-task-faults", parse.ParsePBSTaskFaults, s.missIfRecorded).Value
+	return Told(s, e, "pbs-task-faults", parse.ParsePBSTaskFaults, missIfRecorded(s)).Value
 }
 
 // findDamage reads what verifications and garbage collections say about a datastore.
-func (s *Session) findDamage(e *Entry, store *model.Datastore, failures []parse.PBSLogEntry, server *model.BackupServer) {
+func findDamage(s *Session, e *Entry, store *model.Datastore, failures []parse.PBSLogEntry, server *model.BackupServer) {
 	failures = show.Only(failures, func(entry parse.PBSLogEntry) bool { return entry.Task.Store == store.Name })
 	ends := func() []parse.PBSLogEntry { return Tell(s, e, "pbs-task-ends", parse.PBSTaskLogs).Value }
 	last, recorded := server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}]
@@ -33,10 +33,10 @@ func (s *Session) findDamage(e *Entry, store *model.Datastore, failures []parse.
 		store.MissesChunks = model.MissesChunks(store.Name, ends())
 	}
 	failures, store.Verifications = model.WithoutUnsaved(failures, server.TaskFaults)
-	damage, known := s.remainingDamage(e, model.DamageOf(store.Name, failures), *store, server)
+	damage, known := findRemainingDamage(s, e, model.DamageOf(store.Name, failures), *store, server)
 	switch {
 	case len(damage) > 0:
-		store.Damage = s.withNamespaces(e, damage, *store, server)
+		store.Damage = withNamespaces(s, e, damage, *store, server)
 		store.SetAsideDoubtful(failures, Tell(s, e, "pbs-snapshot-events", parse.PBSTaskLogs).Value, ends(), server.TaskFaults)
 	case known && !server.FailuresUnread:
 		for _, entry := range failures {
@@ -48,9 +48,9 @@ func (s *Session) findDamage(e *Entry, store *model.Datastore, failures []parse.
 	}
 }
 
-// intactSnapshots lists a datastore without the snapshots that have failed verification. It returns none if
+// readIntactSnapshots lists a datastore without the snapshots that have failed verification. It returns none if
 // the failures cannot be read.
-func (s *Session) intactSnapshots(e *Entry, directory string, store model.Datastore, server model.BackupServer) []parse.PBSSnapshot {
+func readIntactSnapshots(s *Session, e *Entry, directory string, store model.Datastore, server model.BackupServer) []parse.PBSSnapshot {
 	var (
 		listing  []parse.PBSSnapshot
 		failures Heard[[]parse.PBSLogEntry]
@@ -63,13 +63,13 @@ func (s *Session) intactSnapshots(e *Entry, directory string, store model.Datast
 		return nil
 	}
 	quiet := s.Isolated() // a log that cannot be read clears no snapshot
-	server.TaskFaults = quiet.taskFaults(e, failures.Value, &server)
-	quiet.findDamage(e, &store, failures.Value, &server)
+	server.TaskFaults = readTaskFaults(quiet, e, failures.Value, &server)
+	findDamage(quiet, e, &store, failures.Value, &server)
 	return store.Damage.Spared(listing)
 }
 
 // withNamespaces takes each snapshot's namespace from the task's log, or else from the datastore.
-func (s *Session) withNamespaces(e *Entry, damage model.Damage, store model.Datastore, server *model.BackupServer) model.Damage {
+func withNamespaces(s *Session, e *Entry, damage model.Damage, store model.Datastore, server *model.BackupServer) model.Damage {
 	return show.Each(damage, func(f model.FailedVerification) model.FailedVerification {
 		f.Namespace = server.TaskFaults[f.Task].Snapshots[f.Snapshot].Namespace
 		if snapshot, _ := parse.PBSSnapshotNamed(f.Snapshot); f.Namespace == "" && f.Exists {
@@ -82,9 +82,9 @@ func (s *Session) withNamespaces(e *Entry, damage model.Damage, store model.Data
 	})
 }
 
-// remainingDamage drops the failed verifications whose snapshots are gone or have passed since.
+// findRemainingDamage drops the failed verifications whose snapshots are gone or have passed since.
 // It reads each source only while a failure is left, the largest last.
-func (s *Session) remainingDamage(e *Entry, damage model.Damage, store model.Datastore, server *model.BackupServer) (_ model.Damage, known bool) {
+func findRemainingDamage(s *Session, e *Entry, damage model.Damage, store model.Datastore, server *model.BackupServer) (_ model.Damage, known bool) {
 	if directory := datastoreDirectory(store, server.Mounts); len(damage) > 0 && directory != "" && store.Readable() {
 		listing := Tell(s, e, "pbs-snapshots", parse.PBSSnapshots, directory)
 		if !listing.Ok || listing.Lost {

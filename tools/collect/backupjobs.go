@@ -8,8 +8,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// backupJobs reads a cluster's backup jobs and their last runs, without listing a storage.
-func (s *Session) backupJobs(inv *Inventory, c *Cluster) model.Backups {
+// readBackupJobs reads a cluster's backup jobs and their last runs, without listing a storage.
+func readBackupJobs(s *Session, inv *Inventory, c *Cluster) model.Backups {
 	view := c.View(inv)
 	v := model.Backups{
 		Name: view.Name, Nodes: c.Nodes(), Guests: model.Guests(view, false), Configs: c.Configs, Now: s.Judged,
@@ -23,14 +23,14 @@ func (s *Session) backupJobs(inv *Inventory, c *Cluster) model.Backups {
 	Together(
 		func() {
 			// Without the zone a backup may be as old as the longest time between two runs.
-			if _, err := s.clock(c.Server); err != nil {
+			if _, err := readClock(s, c.Server); err != nil {
 				s.Note(c.Server.Name(), err)
 			} else {
-				v.Zone = s.Zone(c.Server)
+				v.Zone = ReadZone(s, c.Server)
 			}
 		},
 		func() {
-			v.Sites = By(v.Nodes, func(node string) model.BackupSite { return s.backupSite(c, node, &v) })
+			v.Sites = By(v.Nodes, func(node string) model.BackupSite { return readBackupSite(s, c, node, &v) })
 		},
 	)
 	v.TakeSettings()
@@ -38,8 +38,8 @@ func (s *Session) backupJobs(inv *Inventory, c *Cluster) model.Backups {
 	return v
 }
 
-// backupSite reads one node's backup settings, logs and tasks.
-func (s *Session) backupSite(c *Cluster, node string, v *model.Backups) model.BackupSite {
+// readBackupSite reads one node's backup settings, logs and tasks.
+func readBackupSite(s *Session, c *Cluster, node string, v *model.Backups) model.BackupSite {
 	site := model.BackupSite{Spot: c.Spot(node), Boot: c.Boot(node), Offline: model.Offline(c.State, node)}
 	e, err := c.At(node)
 	if err != nil {
@@ -60,11 +60,11 @@ func (s *Session) backupSite(c *Cluster, node string, v *model.Backups) model.Ba
 			}
 		},
 		func() {
-			if tasks := s.Tasks(e); tasks.Ok {
+			if tasks := ReadTasks(s, e); tasks.Ok {
 				site.Tasks = &tasks.Value
 			}
 		},
-		func() { site.Mounts = s.Mounts(c, node) },
+		func() { site.Mounts = ReadMounts(s, c, node) },
 		func() {
 			// A server's MAC address shows whether it is one of the cluster's own guests.
 			if slices.ContainsFunc(v.Storages, func(st parse.StorageConfig) bool { return st.Server != "" && model.TakesBackups(st) }) {
@@ -72,7 +72,7 @@ func (s *Session) backupSite(c *Cluster, node string, v *model.Backups) model.Ba
 			}
 		},
 		func() {
-			if settings := s.vzdumpSettings(e); settings != nil {
+			if settings := readVzdumpSettings(s, e); settings != nil {
 				site.Settings = *settings
 				site.Defaults = &settings.VzdumpDefaults
 			}
@@ -81,9 +81,9 @@ func (s *Session) backupSite(c *Cluster, node string, v *model.Backups) model.Ba
 	return site
 }
 
-// vzdumpSettings returns nil unless the settings were read completely, because a missing
+// readVzdumpSettings returns nil unless the settings were read completely, because a missing
 // line can be an exclusion. Where a recording lacks vzdump-extras, the basic settings are used.
-func (s *Session) vzdumpSettings(e *Entry) *parse.VzdumpSettings {
+func readVzdumpSettings(s *Session, e *Entry) *parse.VzdumpSettings {
 	var basic Heard[*parse.VzdumpSettings]
 	unparsed := func(out []byte) ([]byte, []parse.Note, error) { return out, nil, nil }
 	Together(
@@ -107,21 +107,21 @@ func (s *Session) vzdumpSettings(e *Entry) *parse.VzdumpSettings {
 	return all.Value
 }
 
-// RestingStorages returns the backup storages that are offline or disabled between
+// FindRestingStorages returns the backup storages that are offline or disabled between
 // successful runs. It runs no command while all backup storages are active.
-func (s *Session) RestingStorages(inv *Inventory, c *Cluster) map[string]bool {
+func FindRestingStorages(s *Session, inv *Inventory, c *Cluster) map[string]bool {
 	if !c.Has(NeedCluster) || c.Cluster == nil {
 		return nil
 	}
 	type key struct{ cluster *Cluster }
 	resting, _ := Once(s, key{c}, func() (map[string]bool, error) {
 		candidates := show.Only(c.Cluster.Storages, func(st parse.StorageConfig) bool {
-			return model.HoldsBackups(st) && !model.HoldsDisks(st) && (st.Disabled || s.poweredOff(c, st))
+			return model.HoldsBackups(st) && !model.HoldsDisks(st) && (st.Disabled || isPoweredOff(s, c, st))
 		})
 		if len(candidates) == 0 {
 			return nil, nil
 		}
-		jobs := s.backupJobs(inv, c)
+		jobs := readBackupJobs(s, inv, c)
 		resting := map[string]bool{}
 		for _, st := range candidates {
 			resting[st.ID] = jobs.MayRest(st)
@@ -131,12 +131,12 @@ func (s *Session) RestingStorages(inv *Inventory, c *Cluster) map[string]bool {
 	return resting
 }
 
-// poweredOff reports whether a storage is active nowhere and pvestatd's latest message says
+// isPoweredOff reports whether a storage is active nowhere and pvestatd's latest message says
 // that its server does not answer. A wrong password or fingerprint does not count.
-func (s *Session) poweredOff(c *Cluster, st parse.StorageConfig) bool {
+func isPoweredOff(s *Session, c *Cluster, st parse.StorageConfig) bool {
 	var witness *Entry
 	for _, node := range c.Nodes() {
-		if _, err := s.Readable(c, st, node); err == nil {
+		if _, err := ReachStorage(s, c, st, node); err == nil {
 			return false
 		}
 		if e, err := c.At(node); err == nil && witness == nil && model.OnNode(st, node) {

@@ -7,8 +7,8 @@ import (
 	"pvelens/tools/parse"
 )
 
-// BackupServerUpdates is [Session.UpdateFacts] for a backup server.
-func (s *Session) BackupServerUpdates(e *Entry) model.UpdateFacts {
+// ReadBackupServerUpdates is [ReadUpdates] for a backup server.
+func ReadBackupServerUpdates(s *Session, e *Entry) model.UpdateFacts {
 	v := model.UpdateFacts{Node: model.HostName(e.Dest), BackupServer: true, Now: s.Judged}
 	var list Heard[parse.PBSUpdateList]
 	Together(

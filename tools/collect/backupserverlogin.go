@@ -9,8 +9,8 @@ import (
 	"pvelens/transport"
 )
 
-// BackupServerRefusal returns the error of a backup server whose shell, gate or sudo runs no command, or nil.
-func (s *Session) BackupServerRefusal(e *Entry) error {
+// CheckBackupServerLogin returns the error of a backup server whose shell, gate or sudo runs no command, or nil.
+func CheckBackupServerLogin(s *Session, e *Entry) error {
 	const config = "pbs-config" // without it, nothing is checked
 	_, err := Hear(s, e, "pbs-version", parse.PBSVersion)
 	if err == nil && allowlist.ByID(config).Raised(allowlist.Become(s.Profile.Become)) {

@@ -11,11 +11,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// BackupServer reads a backup server's datastores and jobs. inv may be nil. A server that
+// ReadBackupServer reads a backup server's datastores and jobs. inv may be nil. A server that
 // does not answer leaves the result complete, unless a node can see that it is up.
-func (s *Session) BackupServer(inv *Inventory, e *Entry) model.BackupServer {
-	server, err := s.backupServerConfig(e)
-	server.Clients = s.backupClients(inv, server)
+func ReadBackupServer(s *Session, inv *Inventory, e *Entry) model.BackupServer {
+	server, err := readServerConfig(s, e)
+	server.Clients = findClients(s, inv, server)
 	server.ClientsUnread = inv == nil && len(s.Nodes) > 0 ||
 		inv != nil && (len(inv.Unplaced) > 0 || slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return c.Cluster == nil }))
 	if err != nil {
@@ -38,20 +38,22 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) model.BackupServer {
 			logs := Tell(s, e, "pbs-verify-failures", parse.PBSTaskLogs)
 			failures, server.FailuresUnread = logs.Value, !logs.Ok
 		},
-		func() { server.Zone = s.Zone(e) },
-		func() { server.States = s.backupJobStates(e) },
+		func() { server.Zone = ReadZone(s, e) },
+		func() { server.States = readJobStates(s, e) },
 		func() {
-			logged := Told(s, e, "pbs-datastore-errors", parse.PBSAccessErrors, s.noteIfUnrecorded)
+			logged := Told(s, e, "pbs-datastore-errors", parse.PBSAccessErrors, noteIfUnrecorded(s))
 			accessErrors = logged.Value
 			server.Outdated = logged.Cause == show.CauseNotRecorded
 		},
 		func() {
-			server.Notifications = Told(s, e, "pbs-notifications", parse.PBSNotifications, s.noteIfUnrecorded).Value
+			server.Notifications = Told(s, e, "pbs-notifications", parse.PBSNotifications, noteIfUnrecorded(s)).Value
 		},
 		func() {
-			server.CertificateExpiry = Told(s, e, "pbs-certificate", parse.PBSCertificateExpiry, s.noteIfUnrecorded).Value
+			server.CertificateExpiry = Told(s, e, "pbs-certificate", parse.PBSCertificateExpiry, noteIfUnrecorded(s)).Value
 		},
-		func() { aborted = Told(s, e, "disk-activity", parse.ReadDiskActivity, s.missIfRecorded).Value.Aborted },
+		func() {
+			aborted = Told(s, e, "disk-activity", parse.ReadDiskActivity, missIfRecorded(s)).Value.Aborted
+		},
 		func() {
 			if proc := Told(s, e, "node-proc", parse.ParseNodeProc, s.Note).Value; proc != nil && proc.Uptime != nil {
 				server.Boot = s.Judged.Add(-time.Duration(*proc.Uptime) * time.Second)
@@ -62,30 +64,30 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) model.BackupServer {
 		if store.Removable && store.GCSchedule == "" {
 			store.GCOnUnmount = Tell(s, e, "pbs-gc-on-unmount", parse.PBSGCOnUnmount).Value[store.Name]
 		}
-		s.measureDatastore(e, &store, &server)
+		measureDatastore(s, e, &store, &server)
 		store.ReadOnly = isReadOnly(store, server.Mounts, aborted)
 		return store
 	})
-	s.attributeAccessErrors(e, accessErrors, &server)
-	server.TaskFaults = s.taskFaults(e, failures, &server)
+	attributeAccessErrors(s, e, accessErrors, &server)
+	server.TaskFaults = readTaskFaults(s, e, failures, &server)
 	Parallel(server.Datastores, func(i int, _ model.Datastore) {
-		s.findDamage(e, &server.Datastores[i], failures, &server)
+		findDamage(s, e, &server.Datastores[i], failures, &server)
 	})
 	return server
 }
 
-// DatastoreMounts reads only whether a server's datastores are mounted and writable. It opens no
+// ReadDatastoreMounts reads only whether a server's datastores are mounted and writable. It opens no
 // file on their disks.
-func (s *Session) DatastoreMounts(e *Entry) model.BackupServer {
-	server, err := s.backupServerConfig(e)
+func ReadDatastoreMounts(s *Session, e *Entry) model.BackupServer {
+	server, err := readServerConfig(s, e)
 	if err != nil {
 		s.Miss(server.Name, err)
 		return server
 	}
-	aborted := Told(s, e, "disk-activity", parse.ReadDiskActivity, s.missIfRecorded).Value.Aborted
+	aborted := Told(s, e, "disk-activity", parse.ReadDiskActivity, missIfRecorded(s)).Value.Aborted
 	server.Datastores = Each(server.Datastores, func(store model.Datastore) model.Datastore {
 		if store.Readable() {
-			s.datastoreUsage(e, &store, &server)
+			readDatastoreUsage(s, e, &store, &server)
 		}
 		store.ReadOnly = isReadOnly(store, server.Mounts, aborted)
 		return store
@@ -99,30 +101,34 @@ func isReadOnly(store model.Datastore, mounts []parse.Mount, aborted []string) b
 }
 
 // missIfRecorded is Miss for a command that only adds detail, which a recording may lack.
-func (s *Session) missIfRecorded(host string, err error) {
-	if !IsUnrecorded(err) {
-		s.Miss(host, err)
+func missIfRecorded(s *Session) func(host string, err error) {
+	return func(host string, err error) {
+		if !IsUnrecorded(err) {
+			s.Miss(host, err)
+		}
 	}
 }
 
 // noteIfUnrecorded is Miss, except that an older recording is only noted. The check then
 // still counts as run, so that its other alerts can resolve.
-func (s *Session) noteIfUnrecorded(host string, err error) {
-	if IsUnrecorded(err) {
-		s.Note(host, err)
-	} else {
-		s.Miss(host, err)
+func noteIfUnrecorded(s *Session) func(host string, err error) {
+	return func(host string, err error) {
+		if IsUnrecorded(err) {
+			s.Note(host, err)
+		} else {
+			s.Miss(host, err)
+		}
 	}
 }
 
-func (s *Session) backupJobStates(e *Entry) map[parse.PBSJobID]parse.PBSJobState {
+func readJobStates(s *Session, e *Entry) map[parse.PBSJobID]parse.PBSJobState {
 	if states := Tell(s, e, "pbs-job-results", parse.PBSJobStates); !states.Lost {
 		return states.Value
 	}
 	return nil
 }
 
-func (s *Session) backupServerConfig(e *Entry) (model.BackupServer, error) {
+func readServerConfig(s *Session, e *Entry) (model.BackupServer, error) {
 	server := model.BackupServer{Name: model.HostName(e.Dest), Now: s.Judged}
 	if host, err := s.HostOf(s.Ctx, e); err == nil {
 		server.Address = host.Target.HostName
@@ -182,14 +188,14 @@ func onAutomount(mounts []parse.Mount, path string) bool {
 	return slices.ContainsFunc(mounts, func(m parse.Mount) bool { return m.Type == "autofs" && model.Below(path, m.Target) })
 }
 
-func (s *Session) measureDatastore(e *Entry, store *model.Datastore, server *model.BackupServer) {
+func measureDatastore(s *Session, e *Entry, store *model.Datastore, server *model.BackupServer) {
 	if !store.Readable() {
 		return
 	}
 	directory := datastoreDirectory(*store, server.Mounts)
 	var corrupt *int64
 	Together(
-		func() { s.datastoreUsage(e, store, server) },
+		func() { readDatastoreUsage(s, e, store, server) },
 		func() {
 			if directory == "" {
 				corrupt = Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value[store.Name]
@@ -201,10 +207,10 @@ func (s *Session) measureDatastore(e *Entry, store *model.Datastore, server *mod
 	store.CorruptChunks = corrupt
 }
 
-func (s *Session) datastoreUsage(e *Entry, store *model.Datastore, server *model.BackupServer) {
+func readDatastoreUsage(s *Session, e *Entry, store *model.Datastore, server *model.BackupServer) {
 	directory := datastoreDirectory(*store, server.Mounts)
 	if directory == "" {
-		s.locateDatastore(e, store, server)
+		locateDatastore(s, e, store, server)
 		return
 	}
 	usage := Tell(s, e, "pbs-usage", parse.PBSUsage, directory)
@@ -213,8 +219,8 @@ func (s *Session) datastoreUsage(e *Entry, store *model.Datastore, server *model
 	store.Missing = usage.Ok && usage.Value == nil
 }
 
-// backupClients returns the storages that point to a backup server, or may do so.
-func (s *Session) backupClients(inv *Inventory, server model.BackupServer) []model.DatastoreClient {
+// findClients returns the storages that point to a backup server, or may do so.
+func findClients(s *Session, inv *Inventory, server model.BackupServer) []model.DatastoreClient {
 	if inv == nil {
 		return nil
 	}
@@ -234,11 +240,11 @@ func (s *Session) backupClients(inv *Inventory, server model.BackupServer) []mod
 			if relation == model.Other {
 				continue
 			}
-			jobs := quiet.backupJobs(inv, c)
+			jobs := readBackupJobs(quiet, inv, c)
 			client := jobs.ClientOf(st)
 			client.Certain = relation == model.Same
 			client.Active = slices.ContainsFunc(c.Nodes(), func(node string) bool {
-				_, err := quiet.Readable(c, st, node)
+				_, err := ReachStorage(quiet, c, st, node)
 				return err == nil
 			})
 			clients = append(clients, client)
@@ -266,7 +272,7 @@ func usesOneBackupServer(inv *Inventory) bool {
 // locateCopies adds the profile's backup servers to a cluster's backups. What cannot be read
 // only lowers the number of copies. A scan lists snapshots only if the cluster hosts its
 // own backup server, because no finding depends on them otherwise.
-func (s *Session) locateCopies(v *model.Backups) {
+func locateCopies(s *Session, v *model.Backups) {
 	usesPBS := slices.ContainsFunc(v.Sources, func(src model.BackupSource) bool {
 		return src.Content != nil && v.Storage(src.Storage).Type == "pbs"
 	})
@@ -274,7 +280,7 @@ func (s *Session) locateCopies(v *model.Backups) {
 		return
 	}
 	v.Servers = Each(s.BackupServers, func(e *Entry) model.BackupServer {
-		server, err := s.backupServerConfig(e)
+		server, err := readServerConfig(s, e)
 		if err != nil && !s.Whole {
 			s.Note(server.Name, Wrapf(err, "copies on the backup server were not counted"))
 		}
@@ -286,7 +292,7 @@ func (s *Session) locateCopies(v *model.Backups) {
 	Parallel(v.Servers, func(i int, server model.BackupServer) {
 		Parallel(server.Datastores, func(k int, store model.Datastore) {
 			if directory := datastoreDirectory(store, server.Mounts); directory != "" && store.Readable() {
-				server.Datastores[k].Snapshots = s.intactSnapshots(s.BackupServers[i], directory, store, server)
+				server.Datastores[k].Snapshots = readIntactSnapshots(s, s.BackupServers[i], directory, store, server)
 			}
 		})
 	})

@@ -45,7 +45,7 @@ func halves(ids []string) (first, second []string) { return ids[:len(ids)/2], id
 // hearInBatch is Hear for a batch of PIDs, or for the largest part of it that holds pid and can
 // be read. vmid is the container of pid.
 func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T, []parse.Note, error), batch []string, pid string, vmid int) (T, error) {
-	retry := s.retriesInHalves(id)
+	retry := retriesInHalves(s, id)
 	for {
 		value, err := Hear(s, e, id, parser, batch...)
 		switch {
@@ -65,7 +65,7 @@ func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T,
 
 // retriesInHalves also accepts a timeout, if the call can afford both halves to time out again
 // and still finish.
-func (s *Session) retriesInHalves(id string) func(error) bool {
+func retriesInHalves(s *Session, id string) func(error) bool {
 	return func(err error) bool {
 		if AsError(err).Code != show.Timeout {
 			return spoiledOutput(err)

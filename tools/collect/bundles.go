@@ -20,7 +20,7 @@ const checkupCommand = "qemu-checkup"
 type bundleState struct {
 	parts       sync.Map // the Output of each question
 	dockerUnits sync.Map // the vmKey of each VM in which a bundle could tell from systemd that Docker is active
-	checkups    sync.Map // the vmKey of each VM that was given to [Session.ExpectCheckup]
+	checkups    sync.Map // the vmKey of each VM that was given to [ExpectCheckup]
 }
 
 type vmKey struct {
@@ -28,37 +28,37 @@ type vmKey struct {
 	vmid string
 }
 
-func (s *Session) bundles() *bundleState { return Kept[bundleState](s.Cache()) }
+func bundlesOf(s *Session) *bundleState { return Kept[bundleState](s.Cache()) }
 
-func (s *Session) keepPart(e *Entry, command string, values []string, result transport.Result) {
-	s.bundles().parts.Store(questionOf(e, command, values), Output{Result: result, Form: allowlist.ByID(command), Root: true})
+func keepPart(s *Session, e *Entry, command string, values []string, result transport.Result) {
+	bundlesOf(s).parts.Store(questionOf(e, command, values), Output{Result: result, Form: allowlist.ByID(command), Root: true})
 }
 
 // takePart returns a part only once, so that a command that is repeated gets a new reply.
-func (s *Session) takePart(e *Entry, command string, values []string) (Output, bool) {
-	kept, ok := s.bundles().parts.LoadAndDelete(questionOf(e, command, values))
+func takePart(s *Session, e *Entry, command string, values []string) (Output, bool) {
+	kept, ok := bundlesOf(s).parts.LoadAndDelete(questionOf(e, command, values))
 	out, _ := kept.(Output)
 	return out, ok
 }
 
-func (s *Session) noteDockerUnit(p Machine) {
-	s.bundles().dockerUnits.Store(vmKey{p.Entry, p.Vmid()}, true)
+func noteDockerUnit(s *Session, p Machine) {
+	bundlesOf(s).dockerUnits.Store(vmKey{p.Entry, p.Vmid()}, true)
 }
 
 // hasDockerUnit reports whether a bundle of this call could tell from systemd that Docker is active in a VM.
-func (s *Session) hasDockerUnit(p Machine) bool {
-	_, isSeen := s.bundles().dockerUnits.Load(vmKey{p.Entry, p.Vmid()})
+func hasDockerUnit(s *Session, p Machine) bool {
+	_, isSeen := bundlesOf(s).dockerUnits.Load(vmKey{p.Entry, p.Vmid()})
 	return isSeen
 }
 
 // keepSurveyParts drops a list of containers that lacks a running one, which has started since.
-func (s *Session) keepSurveyParts(p Machine, parts []bundle.Part, running []string) {
+func keepSurveyParts(s *Session, p Machine, parts []bundle.Part, running []string) {
 	for _, part := range parts {
 		if part.Command == dockerListCommand {
-			s.noteDockerUnit(p)
+			noteDockerUnit(s, p)
 		}
 	}
-	s.keepDockerParts(p, slices.DeleteFunc(parts, func(one bundle.Part) bool { return one.Command == dockerListCommand && !listsAll(one.Stdout, running) }))
+	keepDockerParts(s, p, slices.DeleteFunc(parts, func(one bundle.Part) bool { return one.Command == dockerListCommand && !listsAll(one.Stdout, running) }))
 }
 
 func listsAll(ps []byte, ids []string) bool {
@@ -72,25 +72,25 @@ func listsAll(ps []byte, ids []string) bool {
 
 // ExpectCheckup says that the deep checks of a guest will run, and that its recent changes may be
 // read. In a VM, the first of those commands then reads for all.
-func (s *Session) ExpectCheckup(p *Place) {
+func ExpectCheckup(s *Session, p *Place) {
 	if e, err := p.In.At(p.Node); err == nil && s.Via == nil {
-		s.bundles().checkups.Store(vmKey{e, strconv.Itoa(p.VMID)}, true)
+		bundlesOf(s).checkups.Store(vmKey{e, strconv.Itoa(p.VMID)}, true)
 	}
 }
 
-// ReadCheckup is [Session.ExpectCheckup] for a VM that has been searched, and reads at once.
-func (s *Session) ReadCheckup(p *Place) {
+// ReadCheckup is [ExpectCheckup] for a VM that has been searched, and reads at once.
+func ReadCheckup(s *Session, p *Place) {
 	if e, err := p.In.At(p.Node); err == nil {
-		s.ExpectCheckup(p)
-		s.awaitCheckup(MachineAt(e, p), changedFilesCommand)
+		ExpectCheckup(s, p)
+		awaitCheckup(s, MachineAt(e, p), changedFilesCommand)
 	}
 }
 
 const changedFilesCommand = "qemu-changed-files"
 
 // awaitCheckup sends the bundle if it is expected and has the command as a part.
-func (s *Session) awaitCheckup(p Machine, command string) {
-	if _, wanted := s.bundles().checkups.Load(vmKey{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
+func awaitCheckup(s *Session, p Machine, command string) {
+	if _, wanted := bundlesOf(s).checkups.Load(vmKey{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
 		return
 	}
 	if command != changedFilesCommand && !slices.Contains(allowlist.ByID(checkupCommand).Argv, `\0`+command+`\n`) {
@@ -98,7 +98,7 @@ func (s *Session) awaitCheckup(p Machine, command string) {
 	}
 	values := []string{p.Vmid()}
 	_, _ = cached(s, questionOf(p.Entry, "bundle "+checkupCommand, values), func() (struct{}, error) {
-		out, err := s.unwrapAgentReply(p, checkupCommand, values)
+		out, err := unwrapAgentReply(s, p, checkupCommand, values)
 		if err != nil {
 			return struct{}{}, err // each command meets it again
 		}
@@ -110,11 +110,11 @@ func (s *Session) awaitCheckup(p Machine, command string) {
 				if !part.Succeeded {
 					result.Exit = 1
 				}
-				s.keepPart(p.Entry, part.Command, values, result)
+				keepPart(s, p.Entry, part.Command, values, result)
 			}
 		}
 		if searched && out.Exit <= 1 {
-			s.keepPart(p.Entry, changedFilesCommand, values, transport.Result{Stdout: own, Exit: out.Exit})
+			keepPart(s, p.Entry, changedFilesCommand, values, transport.Result{Stdout: own, Exit: out.Exit})
 		}
 		return struct{}{}, nil
 	})

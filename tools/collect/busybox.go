@@ -24,7 +24,7 @@ func usesBusyBox(e *Entry, p *Place) bool {
 }
 
 // skipsGNUSearch is false while recording, because a replay recognises BusyBox by the rejection.
-func (s *Session) skipsGNUSearch(p Machine) bool {
+func skipsGNUSearch(s *Session, p Machine) bool {
 	return s.Via == nil && usesBusyBox(p.Entry, p.Guest)
 }
 
@@ -37,9 +37,9 @@ func noteBusyBox(p Machine, out Output) bool {
 	return rejected
 }
 
-// searchBusyBoxVM is [Session.searchVM] with the options that BusyBox has.
-func (s *Session) searchBusyBoxVM(p Machine) (vmSearch, error) {
-	out, err := s.runInVM(p, busyBoxSurveyCommand, []string{p.Vmid()})
+// searchBusyBoxVM is [searchVM] with the options that BusyBox has.
+func searchBusyBoxVM(s *Session, p Machine) (vmSearch, error) {
+	out, err := runInVM(s, p, busyBoxSurveyCommand, []string{p.Vmid()})
 	if err != nil {
 		return vmSearch{}, err
 	}
@@ -54,7 +54,7 @@ func (s *Session) searchBusyBoxVM(p Machine) (vmSearch, error) {
 	}
 	var unitLinks []byte
 	out.Stdout, unitLinks = busybox.SplitSurvey(own)
-	search, err := s.parseSearch(p, out)
+	search, err := parseSearch(s, p, out)
 	if err != nil {
 		return vmSearch{}, err
 	}
@@ -64,13 +64,13 @@ func (s *Session) searchBusyBoxVM(p Machine) (vmSearch, error) {
 	}
 	s.Notes(p.Guest.Node, out.Form.ID, notes)
 	search.overview.OpenRC = links[busybox.InitPID].OpenRC
-	s.keepBusyBoxParts(p, parts, search.overview.Runtimes.Running)
+	keepBusyBoxParts(s, p, parts, search.overview.Runtimes.Running)
 	return search, nil
 }
 
-func (s *Session) keepBusyBoxParts(p Machine, parts []bundle.Part, running []string) {
+func keepBusyBoxParts(s *Session, p Machine, parts []bundle.Part, running []string) {
 	keep := func(command string, result transport.Result) {
-		s.keepPart(p.Entry, command, []string{p.Vmid()}, result)
+		keepPart(s, p.Entry, command, []string{p.Vmid()}, result)
 	}
 	for _, part := range parts {
 		switch {

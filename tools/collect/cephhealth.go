@@ -6,21 +6,21 @@ import (
 	"pvelens/tools/show"
 )
 
-// cephBlocks returns an error if listing a storage would hang, although pvestatd's last sample
+// checkCephAnswers returns an error if listing a storage would hang, although pvestatd's last sample
 // still shows it as active.
-func (s *Session) cephBlocks(c *Cluster, st parse.StorageConfig) error {
+func checkCephAnswers(s *Session, c *Cluster, st parse.StorageConfig) error {
 	if !model.OwnCeph([]parse.StorageConfig{st}) {
 		return nil
 	}
-	if _, health := s.Isolated().Ceph(c); health.Ok && health.Value.NoAnswer {
+	if _, health := ReadCeph(s.Isolated(), c); health.Ok && health.Value.NoAnswer {
 		return Errorf(show.HostUnreachable, "Ceph's monitors do not answer").WithCause(show.CauseStorageInactive)
 	}
 	return nil
 }
 
-// cephHealth treats a connection timeout as an answer, because monitors without quorum do not
+// readCephHealthAt treats a connection timeout as an answer, because monitors without quorum do not
 // reply at all.
-func (s *Session) cephHealth(e *Entry) Heard[*parse.CephHealth] {
+func readCephHealthAt(s *Session, e *Entry) Heard[*parse.CephHealth] {
 	const command = "ceph-health"
 	type key struct{ entry *Entry }
 	result, err := Once(s, key{e}, func() (result parsed[*parse.CephHealth], err error) {
@@ -49,9 +49,9 @@ func (s *Session) cephHealth(e *Entry) Heard[*parse.CephHealth] {
 	return Heard[*parse.CephHealth]{Value: result.value, Ok: true, Lost: len(result.notes) > 0}
 }
 
-// CephWithOSDs is [Session.Ceph], and also reads [parse.CephHealth.Out].
-func (s *Session) CephWithOSDs(c *Cluster) (node string, h Heard[*parse.CephHealth]) {
-	node, h = s.Ceph(c)
+// ReadCephWithOSDs is [ReadCeph], and also reads [parse.CephHealth.Out].
+func ReadCephWithOSDs(s *Session, c *Cluster) (node string, h Heard[*parse.CephHealth]) {
+	node, h = ReadCeph(s, c)
 	if !h.Ok || h.Value.NoAnswer {
 		return node, h
 	}
@@ -63,16 +63,16 @@ func (s *Session) CephWithOSDs(c *Cluster) (node string, h Heard[*parse.CephHeal
 	return node, h
 }
 
-// Ceph asks the first member that answers for the health of the cluster's own Ceph.
+// ReadCeph asks the first member that answers for the health of the cluster's own Ceph.
 // There is no answer, and no trouble, where no storage lies on it.
-func (s *Session) Ceph(c *Cluster) (node string, h Heard[*parse.CephHealth]) {
+func ReadCeph(s *Session, c *Cluster) (node string, h Heard[*parse.CephHealth]) {
 	if c.Cluster == nil || !model.OwnCeph(c.Cluster.Storages) {
 		return "", h
 	}
 	h.Why = "no cluster member is reachable"
 	for _, node := range c.serverFirst() {
 		if e, err := c.At(node); err == nil {
-			return node, s.cephHealth(e)
+			return node, readCephHealthAt(s, e)
 		}
 	}
 	return "", h

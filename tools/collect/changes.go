@@ -9,9 +9,9 @@ import (
 
 // SearchGuest returns what the command lxc-NOUN-VERB, which reads a container's files from its
 // node, or qemu-NOUN-VERB prints for a guest.
-func (s *Session) SearchGuest(e *Entry, p *Place, noun, verb string) ([]byte, error) {
+func SearchGuest(s *Session, e *Entry, p *Place, noun, verb string) ([]byte, error) {
 	if p.Type == "lxc" {
-		pid, _, err := s.containerInits(e, p.VMID)
+		pid, _, err := findInits(s, e, p.VMID)
 		if err != nil {
 			return nil, err
 		}
@@ -34,7 +34,7 @@ func (s *Session) SearchGuest(e *Entry, p *Place, noun, verb string) ([]byte, er
 		}
 		noun, verb = "busybox", "changes"
 	}
-	out, err := s.runInGuest(e, p, noun, verb)
+	out, err := runInGuest(s, e, p, noun, verb)
 	if busybox.Rejected(out.Stdout, out.Stderr) {
 		return nil, needsGNU(p.Subject(), "the search", "find")
 	}

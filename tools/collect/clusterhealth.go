@@ -6,18 +6,18 @@ import (
 	"pvelens/tools/show"
 )
 
-// Replication reads how the replication of a node's guests went; nil when that is not
+// ReadReplication reads how the replication of a node's guests went; nil when that is not
 // known, or nothing is replicated.
-func (s *Session) Replication(c *Cluster, e *Entry) []parse.ReplicationState {
+func ReadReplication(s *Session, c *Cluster, e *Entry) []parse.ReplicationState {
 	if c.Cluster == nil || len(c.Cluster.ReplicationJobs) == 0 {
 		return nil
 	}
 	return Tell(s, e, "replication", parse.ReplicationStates).Value
 }
 
-// HealthView reads what a cluster's health is told from, all at once: the votes
+// ReadClusterHealth reads what a cluster's health is told from, all at once: the votes
 // from one member, and from each node its versions, memory and clock.
-func (s *Session) HealthView(inv *Inventory, c *Cluster) model.ClusterFacts {
+func ReadClusterHealth(s *Session, inv *Inventory, c *Cluster) model.ClusterFacts {
 	v := model.ClusterFacts{Display: c.Name, Cluster: c.View(inv), Now: s.Judged, AsOf: !s.Judged.Equal(s.Begun)}
 	if c.Cluster != nil {
 		managed := show.Only(c.Cluster.HAResources, func(r parse.HAResource) bool { return model.HAManages(&r) })
@@ -28,16 +28,18 @@ func (s *Session) HealthView(inv *Inventory, c *Cluster) model.ClusterFacts {
 		}
 	}
 	Together(
-		func() { v.Facts = By(c.Nodes(), func(node string) model.NodeFacts { return s.nodeFacts(c, node) }) },
-		func() { v.Corosync, v.Quorum = s.QuorumOf(c) },
+		func() {
+			v.Facts = By(c.Nodes(), func(node string) model.NodeFacts { return readNodeFacts(s, c, node) })
+		},
+		func() { v.Corosync, v.Quorum = ReadQuorum(s, c) },
 	)
 	return v
 }
 
-// QuorumOf reads the votes: corosync's own word from the first member that gives
+// ReadQuorum reads the votes: corosync's own word from the first member that gives
 // it, and the configuration. Without root there is only the latter, which is
 // enough unless a QDevice votes. A lone node has none.
-func (s *Session) QuorumOf(c *Cluster) (conf *parse.Corosync, votes *parse.Quorum) {
+func ReadQuorum(s *Session, c *Cluster) (conf *parse.Corosync, votes *parse.Quorum) {
 	if c.Lone {
 		return nil, nil
 	}
@@ -66,9 +68,9 @@ func (s *Session) QuorumOf(c *Cluster) (conf *parse.Corosync, votes *parse.Quoru
 	return conf, votes
 }
 
-// nodeFacts asks a node.
-func (s *Session) nodeFacts(c *Cluster, node string) (f model.NodeFacts) {
-	e, why := s.EntryOf(c, node)
+// readNodeFacts asks a node.
+func readNodeFacts(s *Session, c *Cluster, node string) (f model.NodeFacts) {
+	e, why := EntryOf(s, c, node)
 	if e == nil {
 		return model.NodeFacts{Reason: why}
 	}
@@ -81,7 +83,7 @@ func (s *Session) nodeFacts(c *Cluster, node string) (f model.NodeFacts) {
 			f.Upgraded = model.ModifiedAt(stamps, model.DpkgStatusFile)
 		},
 		func() {
-			if t, err := s.clock(e); err != nil {
+			if t, err := readClock(s, e); err != nil {
 				s.Miss(node, err)
 			} else {
 				f.Clock = &t

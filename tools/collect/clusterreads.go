@@ -7,9 +7,9 @@ import (
 	"pvelens/tools/parse/reply"
 )
 
-// ClusterReads grades the members and files of the inventory, on which checks rely without
+// GradeClusterReads grades the members and files of the inventory, on which checks rely without
 // reading them. Any member can supply a file, so the best reply counts.
-func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
+func GradeClusterReads(s *Session, c *Cluster) (reads []reply.Read) {
 	add := func(name string, grade reply.Grade) {
 		reads = append(reads, reply.Read{Source: reply.SourceOf("", name), Grade: grade})
 	}

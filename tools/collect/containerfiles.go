@@ -10,8 +10,8 @@ import (
 	"pvelens/tools/show"
 )
 
-func (s *Session) readPods(p *DockerPlace) error {
-	out, err := s.searchContainerFiles(p, "pod")
+func readPods(s *Session, p *DockerPlace) error {
+	out, err := searchContainerFiles(s, p, "pod")
 	if err != nil {
 		return err
 	}
@@ -28,8 +28,8 @@ func (s *Session) readPods(p *DockerPlace) error {
 	return nil
 }
 
-func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance) error {
-	out, err := s.searchContainerFiles(p, "podman")
+func readRootlessPodman(s *Session, p *DockerPlace, instance runtimes.Instance) error {
+	out, err := searchContainerFiles(s, p, "podman")
 	if err != nil {
 		return err
 	}
@@ -51,17 +51,17 @@ func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance)
 	return nil
 }
 
-func (s *Session) searchContainerFiles(p *DockerPlace, program string) ([]byte, error) {
+func searchContainerFiles(s *Session, p *DockerPlace, program string) ([]byte, error) {
 	if p.Guest == nil {
 		return nil, NotInspectable(p.Place.Subject(""), "it is read only in guests, not on Docker hosts")
 	}
 	if p.Place.Type == "lxc" {
-		if err := s.lookInto(p.Machine); err != nil {
+		if err := lookInto(s, p.Machine); err != nil {
 			return nil, err
 		}
 	}
 	const timedOut = 124
-	out, err := s.run(p, program, "files")
+	out, err := runProgram(s, p, program, "files")
 	switch {
 	case err != nil:
 		return nil, err

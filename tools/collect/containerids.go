@@ -37,14 +37,14 @@ func (l storedList) expected() []string {
 }
 
 // containersFile is "" if no history is kept, and for a recording.
-func (s *Session) containersFile(p *Place) string {
+func containersFile(s *Session, p *Place) string {
 	if s.Source != "" {
 		return ""
 	}
 	return p.ForSession().HistoryFile(s.Backend, "containers-%s.json")
 }
 
-func (s *Session) storedContainers(p *Place) storedList { return readList(s.containersFile(p)) }
+func loadContainers(s *Session, p *Place) storedList { return readList(containersFile(s, p)) }
 
 func readList(file string) (list storedList) {
 	if statefile.ReadJSON(file, statefile.LargestCache, &list) != nil {
@@ -54,16 +54,16 @@ func readList(file string) (list storedList) {
 }
 
 // storeList ignores errors. doctor reports them, and the ports and addresses in a stack's files stay taken without it.
-func (s *Session) storeList(file string, list storedList) {
+func storeList(s *Session, file string, list storedList) {
 	if file != "" && os.MkdirAll(s.History, 0o700) == nil {
 		_ = statefile.Replace(file, "", statefile.JSON(list))
 	}
 }
 
-func (s *Session) pauseBundle(p *Place) {
-	list := s.storedContainers(p)
+func pauseBundle(s *Session, p *Place) {
+	list := loadContainers(s, p)
 	list.FailedAt = time.Now()
-	s.storeList(s.containersFile(p), list)
+	storeList(s, containersFile(s, p), list)
 }
 
 // A SeenContainer is one that root's Docker has listed in some call.

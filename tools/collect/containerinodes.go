@@ -5,14 +5,14 @@ import (
 	"pvelens/tools/show"
 )
 
-// inodesFromNode returns what df would report inside a container, if the node can tell without
+// readInodesFromNode returns what df would report inside a container, if the node can tell without
 // entering it. It measures only the root: the container could replace any longer path with a
 // symlink. The mount table comes first, so that no FUSE or network filesystem is queried.
-func (s *Session) inodesFromNode(e *Entry, p *Place) (inodes []parse.InodeUse, ok bool, err error) {
+func readInodesFromNode(s *Session, e *Entry, p *Place) (inodes []parse.InodeUse, ok bool, err error) {
 	if p.Type != "lxc" {
 		return nil, false, nil
 	}
-	all, pid, err := s.containerSystems(e, "lxc-mount-tables", p.VMID)
+	all, pid, err := readSystems(s, e, "lxc-mount-tables", p.VMID)
 	mounts := all.ByInit[pid].Mounts
 	roots := show.Only(mounts, func(m parse.SystemMount) bool { return m.Target == "/" })
 	limited := show.Only(mounts, func(m parse.SystemMount) bool { return m.Type == "ext4" || m.Type == "xfs" })

@@ -12,14 +12,14 @@ import (
 
 // readSource reads a runtime other than root's Docker and Podman into p, which is that runtime's own
 // place. If the error is a known limit, the runtime counts as seen but not read.
-func (s *Session) readSource(p *DockerPlace, instance runtimes.Instance) error {
+func readSource(s *Session, p *DockerPlace, instance runtimes.Instance) error {
 	switch instance.Kind {
 	case runtimes.Docker:
-		return s.readRootlessDocker(p, instance)
+		return readRootlessDocker(s, p, instance)
 	case runtimes.Kubernetes:
-		return s.readPods(p)
+		return readPods(s, p)
 	case runtimes.Podman:
-		return s.readRootlessPodman(p, instance)
+		return readRootlessPodman(s, p, instance)
 	}
 	return NotInspectable(p.Place.Subject(""), "pvelens cannot read this runtime")
 }
@@ -33,15 +33,15 @@ func (p *DockerPlace) setContainers(containers []model.Container) {
 	}
 }
 
-// askFurther returns a place for each further runtime of a machine, except those that a known limit hides.
-func (s *Session) askFurther(machine *DockerPlace) (places []*DockerPlace, unread []model.UnreadRuntime) {
+// readFurther returns a place for each further runtime of a machine, except those that a known limit hides.
+func readFurther(s *Session, machine *DockerPlace) (places []*DockerPlace, unread []model.UnreadRuntime) {
 	const mostRuntimes = 16
 	for i, instance := range machine.seen.Further {
 		p := machine.blank()
 		p.Place.Runtime, p.Place.User, p.Place.UID = string(instance.Kind), instance.UID, instance.UID
 		var err error = NotInspectable("", "the machine has too many runtimes")
 		if i < mostRuntimes {
-			err = s.readSource(p, instance)
+			err = readSource(s, p, instance)
 		}
 		if CauseOf(err).IsLimit() {
 			limit := *AsError(err)
@@ -64,8 +64,8 @@ func (p *DockerPlace) blank() *DockerPlace {
 
 // addFurther appends the places of further runtimes to others. If root runs no container, the
 // first of them takes the place of p, so that the machine does not count as unsearched.
-func (s *Session) addFurther(p *DockerPlace, others []*DockerPlace) []*DockerPlace {
-	further, unread := s.askFurther(p)
+func addFurther(s *Session, p *DockerPlace, others []*DockerPlace) []*DockerPlace {
+	further, unread := readFurther(s, p)
 	if len(further) > 0 && p.seen.Docker == parse.Absent && p.seen.Podman != parse.Present && len(p.seen.Running) == 0 {
 		if p.Place.Runtime != "" {
 			note := "root's " + runtimes.Kind(p.Place.Runtime).Title("") + " is not running, so any containers of its own are not listed"

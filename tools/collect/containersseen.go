@@ -11,25 +11,25 @@ import (
 )
 
 // seenFile is "" if no history is kept.
-func (s *Session) seenFile(p *DockerPlace) string {
+func seenFile(s *Session, p *DockerPlace) string {
 	if p.Guest != nil {
-		return s.containersFile(p.Guest)
+		return containersFile(s, p.Guest)
 	}
-	identity := s.identityFile(p.Entry)
+	identity := identityFile(s, p.Entry)
 	if identity == "" {
 		return ""
 	}
 	return filepath.Join(s.History, "containers-"+filepath.Base(identity))
 }
 
-// SeenContainers returns what calls have seen on a machine. It sends nothing.
-func (s *Session) SeenContainers(p *DockerPlace) []SeenContainer {
-	return show.Each(readList(s.seenFile(p)).Seen, show.Cleaned)
+// LoadSeenContainers returns what calls have seen on a machine. It sends nothing.
+func LoadSeenContainers(s *Session, p *DockerPlace) []SeenContainer {
+	return show.Each(readList(seenFile(s, p)).Seen, show.Cleaned)
 }
 
 // hadContainers reports whether the last list of a machine's Docker had any.
-func (s *Session) hadContainers(p *DockerPlace) bool {
-	list := readList(s.seenFile(p))
+func hadContainers(s *Session, p *DockerPlace) bool {
+	list := readList(seenFile(s, p))
 	if list.Seen == nil { // as in a file of 1.1.0
 		return len(list.IDs) > 0
 	}
@@ -43,8 +43,8 @@ func (p *DockerPlace) ListsDocker() bool {
 }
 
 // rememberSeen stores a whole list, and marks what it lacks as gone.
-func (s *Session) rememberSeen(p *DockerPlace) {
-	file := s.seenFile(p)
+func rememberSeen(s *Session, p *DockerPlace) {
+	file := seenFile(s, p)
 	if file == "" || !p.ListsDocker() {
 		return
 	}
@@ -73,27 +73,32 @@ func (s *Session) rememberSeen(p *DockerPlace) {
 	}
 	if hasStaleIDs || !slices.EqualFunc(list.Seen, seen, isSame) {
 		list.Seen = seen
-		s.storeList(file, list)
+		storeList(s, file, list)
 	}
 }
 
 // ListRootRuntime returns what root's Docker, or else root's Podman, lists on a machine, or why it lists nothing.
-// It reports no failure, and shares its commands with [Session.AskDocker].
-func (s *Session) ListRootRuntime(machine *DockerPlace) *DockerPlace {
+// It reports no failure, and shares its commands with [ReadContainers].
+func ListRootRuntime(s *Session, machine *DockerPlace) *DockerPlace {
 	p := machine.blank()
 	p.Brief, p.OnlyRoot = false, true
-	s.Isolated().askPlace(p)
+	readPlace(s.Isolated(), p)
 	return p.asListed()
 }
 
+// ListRootRuntimes is [ListRootRuntime] for several machines at once.
+func ListRootRuntimes(s *Session, machines []*DockerPlace) []*DockerPlace {
+	return Each(machines, func(machine *DockerPlace) *DockerPlace { return ListRootRuntime(s, machine) })
+}
+
 // dockerHidesContainers is for a machine whose Docker daemon does not run.
-func (s *Session) dockerHidesContainers(p *DockerPlace, there parse.Programs) bool {
-	return slices.Contains(there.Installed, "docker") && (there.DockerHasContainers || s.hadContainers(p))
+func dockerHidesContainers(s *Session, p *DockerPlace, there parse.Programs) bool {
+	return slices.Contains(there.Installed, "docker") && (there.DockerHasContainers || hadContainers(s, p))
 }
 
 // removedContainers names those that the last list of a machine's Docker lacked.
-func (s *Session) removedContainers(p *DockerPlace) (names []string) {
-	seen := s.SeenContainers(p)
+func removedContainers(s *Session, p *DockerPlace) (names []string) {
+	seen := LoadSeenContainers(s, p)
 	for _, c := range seen {
 		if !slices.ContainsFunc(seen, func(other SeenContainer) bool { return other.Name == c.Name && !other.Gone }) {
 			names = append(names, c.Name)
@@ -110,9 +115,9 @@ func DockerStopped(where model.Where) *Error {
 }
 
 // stoppedDockerProblem also names what the last list had.
-func (s *Session) stoppedDockerProblem(p *DockerPlace) *Error {
+func stoppedDockerProblem(s *Session, p *DockerPlace) *Error {
 	var stacks, others []string
-	for _, c := range s.SeenContainers(p) {
+	for _, c := range LoadSeenContainers(s, p) {
 		switch {
 		case c.Gone:
 		case c.Stack != "":
@@ -131,12 +136,12 @@ func (s *Session) stoppedDockerProblem(p *DockerPlace) *Error {
 }
 
 // rememberIDs stores the list of root's Docker in a VM, if it has changed.
-func (s *Session) rememberIDs(p *DockerPlace, ids []string) {
+func rememberIDs(s *Session, p *DockerPlace, ids []string) {
 	if p.Place.Type != "qemu" || p.fallback != nil || p.Place.Runtime != "docker" || p.isRootlessDocker() {
 		return
 	}
-	if list := s.storedContainers(p.Guest); !slices.Equal(list.IDs, ids) {
+	if list := loadContainers(s, p.Guest); !slices.Equal(list.IDs, ids) {
 		list.IDs = ids
-		s.storeList(s.containersFile(p.Guest), list)
+		storeList(s, containersFile(s, p.Guest), list)
 	}
 }

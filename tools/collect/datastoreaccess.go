@@ -10,20 +10,20 @@ import (
 	"pvelens/tools/show"
 )
 
-// openDatastores returns the directories whose lock file the server holds open. It opens a
+// readOpenDatastores returns the directories whose lock file the server holds open. It opens a
 // datastore on first use, or within a minute if garbage collection is scheduled.
-func (s *Session) openDatastores(e *Entry) Heard[[]string] {
-	return Told(s, e, "pbs-open-datastores", parse.PBSOpenDatastores, s.missIfRecorded)
+func readOpenDatastores(s *Session, e *Entry) Heard[[]string] {
+	return Told(s, e, "pbs-open-datastores", parse.PBSOpenDatastores, missIfRecorded(s))
 }
 
 // locateDatastore finds the filesystem of a datastore whose path no command can name. If its own
 // is not mounted, the path leads to the filesystem below.
-func (s *Session) locateDatastore(e *Entry, store *model.Datastore, server *model.BackupServer) {
+func locateDatastore(s *Session, e *Entry, store *model.Datastore, server *model.BackupServer) {
 	path := store.Directory()
 	mount := model.ValueOr(model.MountOf(server.Mounts, path), parse.Mount{Target: "/"})
 	if mount.Target != path && !onAutomount(server.Mounts, path) {
-		if open := s.openDatastores(e); !slices.Contains(open.Value, path) {
-			store.Unmounted = s.absentMount(e, path, mount.Target, open, server)
+		if open := readOpenDatastores(s, e); !slices.Contains(open.Value, path) {
+			store.Unmounted = findAbsentMount(s, e, path, mount.Target, open, server)
 			store.Missing = store.Unmounted != ""
 			presumed := !open.Ok && server.UsedSinceBoot(store.Name) && !model.BelowAny(path, []string{"/mnt", "/media"})
 			if store.Missing || mount.Target == "/" && !presumed {
@@ -39,14 +39,14 @@ func (s *Session) locateDatastore(e *Entry, store *model.Datastore, server *mode
 	}
 }
 
-// absentMount returns a directory between the mount point mounted and path on which a filesystem
+// findAbsentMount returns a directory between the mount point mounted and path on which a filesystem
 // should be mounted, or "".
-func (s *Session) absentMount(e *Entry, path, mounted string, open Heard[[]string], server *model.BackupServer) string {
+func findAbsentMount(s *Session, e *Entry, path, mounted string, open Heard[[]string], server *model.BackupServer) string {
 	var expected []string
-	for _, entry := range Told(s, e, "node-config", parse.ParseNodeConfig, s.missIfRecorded).Value.Fstab {
+	for _, entry := range Told(s, e, "node-config", parse.ParseNodeConfig, missIfRecorded(s)).Value.Fstab {
 		expected = append(expected, entry.Target)
 	}
-	for _, unit := range Told(s, e, "node-units", parse.NodeUnits, s.missIfRecorded).Value {
+	for _, unit := range Told(s, e, "node-units", parse.NodeUnits, missIfRecorded(s)).Value {
 		expected = append(expected, unit.Where)
 	}
 	switch {
@@ -54,7 +54,7 @@ func (s *Session) absentMount(e *Entry, path, mounted string, open Heard[[]strin
 	case open.Ok:
 		expected = append(expected, detachedMounts(path, open.Value, server)...)
 	default:
-		expected = append(expected, Told(s, e, "host-changed-files", parse.MountUnitFiles, s.missIfRecorded).Value...)
+		expected = append(expected, Told(s, e, "host-changed-files", parse.MountUnitFiles, missIfRecorded(s)).Value...)
 	}
 	return cmp.Or(show.Only(expected, func(target string) bool { return len(target) > len(mounted) && model.Below(path, target) })...)
 }
@@ -76,11 +76,11 @@ func detachedMounts(path string, open []string, server *model.BackupServer) (mou
 
 // attributeAccessErrors marks the datastores that the server has just failed to open. failures
 // has the latest first.
-func (s *Session) attributeAccessErrors(e *Entry, failures []parse.PBSAccessError, server *model.BackupServer) {
+func attributeAccessErrors(s *Session, e *Entry, failures []parse.PBSAccessError, server *model.BackupServer) {
 	if len(failures) == 0 {
 		return
 	}
-	open := s.openDatastores(e)
+	open := readOpenDatastores(s, e)
 	var suspects []*model.Datastore
 	for i := range server.Datastores {
 		store := &server.Datastores[i]

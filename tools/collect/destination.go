@@ -2,11 +2,11 @@ package collect
 
 import "slices"
 
-// Destination returns the profile's entry for a node or another host, or nil if it has none.
+// FindDestination returns the profile's entry for a node or another host, or nil if it has none.
 // It sends nothing and also works for a node that is offline. An empty cluster name means
 // the only cluster.
-func (s *Session) Destination(cluster, host string) *Entry {
-	if c := s.lastCluster(cluster); c != nil {
+func FindDestination(s *Session, cluster, host string) *Entry {
+	if c := lastCluster(s, cluster); c != nil {
 		var unconfirmed *Entry
 		for _, m := range c.members[host] {
 			if m.Node() == host {
@@ -31,17 +31,17 @@ func (s *Session) Destination(cluster, host string) *Entry {
 	return nil
 }
 
-// AnyNode names the node that answered for a cluster, or returns "".
-func (s *Session) AnyNode(cluster string) string {
-	c := s.lastCluster(cluster)
+// AnsweringNode names the node that answered for a cluster, or returns "".
+func AnsweringNode(s *Session, cluster string) string {
+	c := lastCluster(s, cluster)
 	if c == nil || c.Server == nil {
 		return ""
 	}
 	return c.Server.Node()
 }
 
-func (s *Session) lastCluster(name string) *Cluster {
-	inv := s.Last()
+func lastCluster(s *Session, name string) *Cluster {
+	inv := LastInventory(s)
 	if inv == nil {
 		return nil
 	}

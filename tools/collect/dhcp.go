@@ -10,29 +10,29 @@ import (
 	"pvelens/tools/show"
 )
 
-// DHCPFiles lists and filters the files below the root of a DHCP server's process. p is nil for a
+// ReadDHCPFiles lists and filters the files below the root of a DHCP server's process. p is nil for a
 // Docker host. Only a VM costs a Perl start.
-func (s *Session) DHCPFiles(e *Entry, p *Place, server procfs.PID, format dhcp.Format) ([]byte, error) {
+func ReadDHCPFiles(s *Session, e *Entry, p *Place, server procfs.PID, format dhcp.Format) ([]byte, error) {
 	pid := strconv.Itoa(int(server))
 	return Once(s, question{e: e, form: "DHCP files " + MachineAt(e, p).Vmid(), values: pid}, func() ([]byte, error) {
 		switch {
 		case p == nil:
-			if _, err := s.Runtimes(MachineAt(e, nil)); err != nil { // shows its automounts
+			if _, err := ReadRuntimes(s, MachineAt(e, nil)); err != nil { // shows its automounts
 				return nil, err
 			}
 			return filtered(s.Exec(s.Ctx, e, "host-dhcp-config", pid))
 		case p.Type == "lxc":
-			return s.containerDHCPFiles(MachineAt(e, p), pid, format)
+			return readContainerDHCPFiles(s, MachineAt(e, p), pid, format)
 		case usesBusyBox(e, p):
 			return nil, needsGNU("", "reading the configuration", "find")
 		}
-		return filtered(s.runInGuest(e, p, "dhcp", "config", pid))
+		return filtered(runInGuest(s, e, p, "dhcp", "config", pid))
 	})
 }
 
-// containerDHCPFiles lists the files last, so that a server that ends meanwhile counts as unread.
-func (s *Session) containerDHCPFiles(p Machine, pid string, format dhcp.Format) ([]byte, error) {
-	if err := s.lookInto(p); err != nil {
+// readContainerDHCPFiles lists the files last, so that a server that ends meanwhile counts as unread.
+func readContainerDHCPFiles(s *Session, p Machine, pid string, format dhcp.Format) ([]byte, error) {
+	if err := lookInto(s, p); err != nil {
 		return nil, err
 	}
 	filter := show.Either(format == dhcp.Dnsmasq, "lxc-dhcp-records", "lxc-dhcp-"+string(format))

@@ -34,8 +34,8 @@ type diskReading struct {
 
 func rawOutput(out []byte) (string, []parse.Note, error) { return string(out), nil, nil }
 
-// disks lists a host's disks and reads their SMART data without waking one.
-func (s *Session) disks(c *Cluster, e *Entry, problem func(string, error)) (disks []model.DiskFacts, why string) {
+// readDisks lists a host's disks and reads their SMART data without waking one.
+func readDisks(s *Session, c *Cluster, e *Entry, problem func(string, error)) (disks []model.DiskFacts, why string) {
 	list := Told(s, e, "disks", parse.Disks, problem)
 	if !list.Ok {
 		return nil, list.Why
@@ -51,7 +51,7 @@ func (s *Session) disks(c *Cluster, e *Entry, problem func(string, error)) (disk
 		if reading.Model != d.Model {
 			reading = diskReading{Model: d.Model}
 		}
-		facts := s.readDisk(e, d, &reading, problem)
+		facts := readDisk(s, e, d, &reading, problem)
 		if reading.Output != "" && strings.HasPrefix(d.Name, "sd") {
 			mu.Lock()
 			defer mu.Unlock()
@@ -67,7 +67,7 @@ func (s *Session) disks(c *Cluster, e *Entry, problem func(string, error)) (disk
 
 // readDisk returns a disk's SMART data and updates its last reading. That reading stands in
 // while the disk is in standby and, in a scan, while it is idle.
-func (s *Session) readDisk(e *Entry, d parse.PhysicalDisk, last *diskReading, problem func(string, error)) model.DiskFacts {
+func readDisk(s *Session, e *Entry, d parse.PhysicalDisk, last *diskReading, problem func(string, error)) model.DiskFacts {
 	if show.Age(s.Begun, last.LinkErrorAt) > linkErrorWindow {
 		last.NewLinkErrors = 0
 	}
@@ -78,7 +78,7 @@ func (s *Session) readDisk(e *Entry, d parse.PhysicalDisk, last *diskReading, pr
 	known := err == nil
 	samePeriod := time.Unix(last.At, 0).Truncate(idlePeriod).Equal(s.Begun.Truncate(idlePeriod))
 	routineScan := s.Whole && !s.Deep
-	if routineScan && known && samePeriod && idleHardDisk(earlier, last.Sectors, s.sectors(e, d)) {
+	if routineScan && known && samePeriod && idleHardDisk(earlier, last.Sectors, readSectors(s, e, d)) {
 		return facts(earlier, last.At)
 	}
 	smart := Told(s, e, "smart", parse.Smart, func(node string, err error) { problem(node, nameHangingDisk(d, err)) }, d.Name)
@@ -97,7 +97,7 @@ func (s *Session) readDisk(e *Entry, d parse.PhysicalDisk, last *diskReading, pr
 	}
 	last.Output, _ = Hear(s, e, "smart", rawOutput, d.Name)
 	last.At = s.Begun.Unix()
-	last.Sectors = s.sectors(e, d)
+	last.Sectors = readSectors(s, e, d)
 	return facts(smart.Value, 0)
 }
 
@@ -109,8 +109,8 @@ func nameHangingDisk(d parse.PhysicalDisk, err error) error {
 	return Wrapf(err, "disk %s", d.Name).WithHint("the disk or its USB enclosure may hang on SMART commands")
 }
 
-// sectors returns the kernel's I/O counter of a disk, or nil if it is unknown or not needed.
-func (s *Session) sectors(e *Entry, d parse.PhysicalDisk) *uint64 {
+// readSectors returns the kernel's I/O counter of a disk, or nil if it is unknown or not needed.
+func readSectors(s *Session, e *Entry, d parse.PhysicalDisk) *uint64 {
 	if s.History == "" {
 		return nil
 	}
@@ -149,7 +149,7 @@ type poolReading struct {
 	Datasets string `json:"datasets"`
 }
 
-func (s *Session) rememberPools(c *Cluster, e *Entry, pools []string) {
+func rememberPools(s *Session, c *Cluster, e *Entry, pools []string) {
 	output := func(command string) string { return Told(s, e, command, rawOutput, ignoreProblem, pools...).Value }
 	reading := poolReading{At: s.Begun.Unix(), Status: output("zpool-status"), Sizes: output("zpool-list"), Datasets: output("zfs-list")}
 	hostCacheOf[poolReading](s, c, e, "zfs").save(reading)
@@ -157,12 +157,12 @@ func (s *Session) rememberPools(c *Cluster, e *Entry, pools []string) {
 
 // recallPools fills in the pools that were not read from a recent reading, as long as the
 // kernel shows the same state. Their findings would otherwise vanish while a disk is idle.
-func (s *Session) recallPools(c *Cluster, e *Entry, site *model.StorageSite, read []string) {
+func recallPools(s *Session, c *Cluster, e *Entry, site *model.StorageSite, read []string) {
 	last := hostCacheOf[poolReading](s, c, e, "zfs").Value
 	if show.Age(s.Begun, last.At) > idlePeriod {
 		return
 	}
-	pools, _, _ := parse.ZPoolStatus([]byte(last.Status), s.Zone(e))
+	pools, _, _ := parse.ZPoolStatus([]byte(last.Status), ReadZone(s, e))
 	sizes, _, _ := parse.ZPoolList([]byte(last.Sizes))
 	datasets, _, _ := parse.ZFSList([]byte(last.Datasets))
 	site.PoolsReadAt = map[string]int64{}

@@ -40,23 +40,23 @@ const noteNotQueried = "not queried, because a query could start it"
 // maxIDs is how many containers one inspect is asked for.
 const maxIDs = 100
 
-// AskDocker asks every place at once for its containers and their details: what ps says
+// ReadContainers asks every place at once for its containers and their details: what ps says
 // alone is not enough to judge a container. It records what could not be read. A machine
 // with several runtimes has a further place for each at the end.
-func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
-	s.Declare(EarlyInspection)
+func ReadContainers(s *Session, places []*DockerPlace) []*DockerPlace {
+	Declare(s, EarlyInspection)
 	done := s.Counter(len(show.Only(places, func(p *DockerPlace) bool { return !p.Off() })))
 	out := slices.Concat(places, slices.Concat(Each(places, func(p *DockerPlace) []*DockerPlace {
-		second := s.askPlace(p)
+		second := readPlace(s, p)
 		runtimes := append([]*DockerPlace{p}, second...)
-		s.startListedReads(runtimes)
+		startListedReads(s, runtimes)
 		for _, q := range runtimes {
 			if q.Place.Status == model.PlaceOK && !q.isInspected {
-				s.inspect(q)
+				inspectContainers(s, q)
 			}
 		}
 		if s.Detailed && !p.Brief {
-			s.runtimeVersion(p)
+			readRuntimeVersion(s, p)
 		}
 		if !p.Off() {
 			done("%s", p.Name())
@@ -64,21 +64,21 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 		return second
 	})...))
 	for _, p := range out {
-		s.MissPlace(p)
+		MissPlace(s, p)
 	}
 	FollowMovedTasks(out)
-	s.rememberContainers(out)
+	rememberContainers(s, out)
 	return out
 }
 
 // ListContainers returns a guest's containers without their details. It reports no failure, and shares
-// its commands with [Session.AskDocker].
-func (s *Session) ListContainers(guest *Place) []model.RuntimeAnswer {
+// its commands with [ReadContainers].
+func ListContainers(s *Session, guest *Place) []model.RuntimeAnswer {
 	p := NewDockerPlace(guest)
 	p.Brief = true
-	second := s.askPlace(p)
+	second := readPlace(s, p)
 	places := show.Each(append([]*DockerPlace{p}, second...), (*DockerPlace).asListed)
-	s.rememberContainers(places)
+	rememberContainers(s, places)
 	return Answers(places)
 }
 
@@ -97,50 +97,50 @@ func (p *DockerPlace) Name() string {
 // ProblemNode is whom a problem with the place is about.
 func (p *DockerPlace) ProblemNode() string { return cmp.Or(p.Place.Node, p.Place.Host) }
 
-// askPlace finds out which runtimes run, without starting one, and asks them; second has the
+// readPlace finds out which runtimes run, without starting one, and asks them; second has the
 // places of all but the first.
-func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
+func readPlace(s *Session, p *DockerPlace) (second []*DockerPlace) {
 	if p.isInspected || p.Place.UID != "" { // it is asked again
 		*p = *p.blank()
 	}
-	if host := s.WithFallback(p); host != p {
-		return s.askAsHost(p, host)
+	if host := WithFallback(s, p); host != p {
+		return readAsHost(s, p, host)
 	}
 	err := p.mayAsk()
 	if err == nil {
-		s.startEarlyReads(p, onReached)
-		p.seen, err = s.Runtimes(p.Machine)
+		startEarlyReads(s, p, onReached)
+		p.seen, err = ReadRuntimes(s, p.Machine)
 	}
 	switch {
 	case err != nil:
 	case p.seen.Docker == parse.Present:
 		other := *p
-		s.startEarlyReads(p, onRunning)
-		err = s.askRuntime(p, "docker")
-		s.startEarlyReads(p, onListed)
+		startEarlyReads(s, p, onRunning)
+		err = listRuntime(s, p, "docker")
+		startEarlyReads(s, p, onListed)
 		if p.seen.Podman == parse.Present {
-			other.failed(s.askRuntime(&other, "podman"))
+			other.failed(listRuntime(s, &other, "podman"))
 			second = append(second, &other)
 		}
 	case p.seen.Podman == parse.Present:
-		err = s.askRuntime(p, "podman")
-		if p.seen.Docker == parse.Absent && s.hadContainers(p) {
-			there, _ := s.programs(p) // without it, Docker is not known to be installed
-			p.Place.HidesContainers = s.dockerHidesContainers(p, there)
+		err = listRuntime(s, p, "podman")
+		if p.seen.Docker == parse.Absent && hadContainers(s, p) {
+			there, _ := readPrograms(s, p) // without it, Docker is not known to be installed
+			p.Place.HidesContainers = dockerHidesContainers(s, p, there)
 		}
 	default:
-		err = s.notRunning(p)
+		err = explainNotRunning(s, p)
 	}
 	if p.seen.Docker == parse.Absent {
-		p.Place.Removed = s.removedContainers(p)
+		p.Place.Removed = removedContainers(s, p)
 	}
 	p.failed(err)
-	s.classifyVM(p, err)
-	s.rememberSeen(p)
+	classifyVM(s, p, err)
+	rememberSeen(s, p)
 	if p.OnlyRoot {
 		return second
 	}
-	return s.addFurther(p, second)
+	return addFurther(s, p, second)
 }
 
 // HasRuntime reports whether a container runtime was seen in the place, running or not.
@@ -148,9 +148,9 @@ func (p *DockerPlace) HasRuntime() bool {
 	return p.Place.Runtime != "" || p.seen.Docker == parse.Present || p.seen.Podman == parse.Present
 }
 
-// notRunning is for a place where no runtime was seen to run: what is installed
+// explainNotRunning is for a place where no runtime was seen to run: what is installed
 // there? A runtime itself is not asked.
-func (s *Session) notRunning(p *DockerPlace) error {
+func explainNotRunning(s *Session, p *DockerPlace) error {
 	unsure := func(text, hint string) error { return verdict{model.PlaceUnknown, show.Unsupported, text, hint} }
 	switch {
 	case p.seen.Docker == parse.CannotTell && p.Place.Type == "qemu" && hasNoProcessList(p.Machine):
@@ -161,10 +161,10 @@ func (s *Session) notRunning(p *DockerPlace) error {
 	case p.seen.Docker == parse.Absent && len(p.seen.Running) > 0:
 		p.Place.Runtime = "docker"
 		return verdict{model.PlaceDaemonStopped, show.Unsupported, "containers are running but the Docker daemon is not; " + noteNotQueried, ""}
-	case p.Brief && !s.hadContainers(p):
+	case p.Brief && !hadContainers(s, p):
 		return errNoneRunning
 	}
-	there, err := s.programs(p)
+	there, err := readPrograms(s, p)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (s *Session) notRunning(p *DockerPlace) error {
 	switch {
 	case slices.Contains(there.Installed, "docker"):
 		p.Place.Runtime, p.Place.Note = "docker", noteNotQueried
-		p.Place.Idle, p.Place.HidesContainers = true, s.dockerHidesContainers(p, there)
+		p.Place.Idle, p.Place.HidesContainers = true, dockerHidesContainers(s, p, there)
 		p.IsUnused = there.DockerIsUnused && !p.Place.HidesContainers && len(there.Installed)+len(there.Left) == 1
 		return verdict{status: model.PlaceDaemonStopped, text: "the Docker daemon is not running"}
 	case p.Brief:
@@ -185,7 +185,7 @@ func (s *Session) notRunning(p *DockerPlace) error {
 		return errNoneRunning
 	case len(there.Installed) > 0 && p.seen.Podman == parse.CannotTell:
 		return unsure("cannot determine which user, if any, runs Podman containers; "+noteNotQueried, "")
-	case len(there.Installed) > 0 && len(there.Left) == 0 && s.isPodmanUnused(p):
+	case len(there.Installed) > 0 && len(there.Left) == 0 && isPodmanUnused(s, p):
 		p.Place.Runtime = ""
 		return verdict{status: model.PlaceNoDocker, text: "Podman is installed, but root has no container"}
 	case len(there.Installed) > 0:
@@ -205,18 +205,18 @@ var (
 )
 
 // isPodmanUnused is false if that cannot be told, as outside a VM.
-func (s *Session) isPodmanUnused(p *DockerPlace) bool {
+func isPodmanUnused(s *Session, p *DockerPlace) bool {
 	if p.Place.Type != "qemu" {
 		return false
 	}
-	r, err := s.runOnce(p.readAs(), "podman-storage", nil)
+	r, err := runOnce(s, p.readAs(), "podman-storage", nil)
 	return err == nil && parse.PodmanIsUnused(r.Exit, r.Stdout, r.Stderr)
 }
 
-// askRuntime lists the containers of one runtime. A line that cannot be read leaves the
+// listRuntime lists the containers of one runtime. A line that cannot be read leaves the
 // answer incomplete.
-func (s *Session) askRuntime(p *DockerPlace, program string) error {
-	r, err := s.run(p, program, "ps")
+func listRuntime(s *Session, p *DockerPlace, program string) error {
+	r, err := runProgram(s, p, program, "ps")
 	if CauseOf(err).IsLimit() || CauseOf(err).IsRefusal() { // it was seen, and so is named as unread
 		p.Place.Runtime = program
 	}
@@ -243,7 +243,7 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 		p.Err = Errorf(show.Internal, "%s: %s ps: %s (%d in total)", p.Name(), program, notes[0], len(notes))
 	}
 	if program == "docker" {
-		defer s.readGroups(p) // last, because it adds to the note
+		defer readGroups(s, p) // last, because it adds to the note
 	}
 	lines := strings.FieldsFunc(string(r.Stdout), func(c rune) bool { return c == '\n' })
 	if lost := len(lines) - len(containers); lost > 0 {
@@ -255,7 +255,7 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 		return program == "docker" && !p.isRootlessDocker() && !slices.ContainsFunc(containers, func(c parse.Container) bool { return c.ID == id })
 	})
 	if hidden != nil { // a job that leaves nothing behind may have ended since
-		if now, err := s.look(p.Machine); err == nil && now.Docker == parse.Present {
+		if now, err := look(s, p.Machine); err == nil && now.Docker == parse.Present {
 			hidden = show.Only(hidden, func(id string) bool { return slices.Contains(now.Running, id) })
 		}
 	}
@@ -312,16 +312,16 @@ func (p *DockerPlace) failed(err error) {
 	p.Err = &e
 }
 
-// runtimeVersion asks a daemon that runs for its version; where it does not
+// readRuntimeVersion asks a daemon that runs for its version; where it does not
 // answer, the client's own is told. A VM's agent is not asked for that.
-func (s *Session) runtimeVersion(p *DockerPlace) {
+func readRuntimeVersion(s *Session, p *DockerPlace) {
 	if p.isRootlessDocker() {
 		return
 	}
 	if p.Place.Runtime != "docker" || p.Place.Status != model.PlaceOK && p.Place.Status != model.PlaceDaemonUnreachable || p.Place.Type == "qemu" {
 		return
 	}
-	r, err := s.run(p, "docker", "version")
+	r, err := runProgram(s, p, "docker", "version")
 	if err != nil {
 		s.Note(p.ProblemNode(), err)
 		return
@@ -337,25 +337,25 @@ func (s *Session) runtimeVersion(p *DockerPlace) {
 	}
 }
 
-// inspect adds the details of the listed containers.
-func (s *Session) inspect(p *DockerPlace) {
-	told, gone := s.readDetails(p)
+// inspectContainers adds the details of the listed containers.
+func inspectContainers(s *Session, p *DockerPlace) {
+	told, gone := readDetails(s, p)
 	if gone != nil && !p.isRootlessDocker() {
-		told = s.readSuccessors(p, told, gone)
+		told = readSuccessors(s, p, told, gone)
 	}
 	if p.Undescribed != nil {
 		p.Place.Note = show.Join("; ", p.Place.Note, undescribedText(p.Undescribed))
 	}
 	p.setContainers(model.ContainersOf(p.Place, p.listed, told))
-	s.rememberStacks(p)
+	rememberStacks(s, p)
 }
 
 // readDetails asks in batches. It takes the containers that the runtime no longer has out of the list, and returns them.
-func (s *Session) readDetails(p *DockerPlace) (told map[string]*parse.ContainerDetail, vanished []parse.Container) {
+func readDetails(s *Session, p *DockerPlace) (told map[string]*parse.ContainerDetail, vanished []parse.Container) {
 	ids := containerIDs(p.listed)
-	s.rememberIDs(p, ids)
+	rememberIDs(s, p, ids)
 	told, p.Undescribed = map[string]*parse.ContainerDetail{}, nil
-	read := func(batch []string) (Output, error) { return s.run(p, p.Place.Runtime, "inspect", batch...) }
+	read := func(batch []string) (Output, error) { return runProgram(s, p, p.Place.Runtime, "inspect", batch...) }
 	// A user's daemon could spoil every half, at the cost of a Perl start each.
 	retry := func(err error) bool { return !p.isRootlessDocker() && spoiledOutput(err) }
 	for _, part := range inBatches(ids, maxIDs, read, retry) {
@@ -395,7 +395,7 @@ func (s *Session) readDetails(p *DockerPlace) (told map[string]*parse.ContainerD
 
 // classifyVM marks why a VM's containers could not be listed as a limit or a failure. Only a
 // scan makes that distinction: a direct question about them stays unanswered either way.
-func (s *Session) classifyVM(p *DockerPlace, err error) {
+func classifyVM(s *Session, p *DockerPlace, err error) {
 	if !p.Brief || p.Place.Type != "qemu" || p.Err == nil {
 		return
 	}
@@ -405,13 +405,13 @@ func (s *Session) classifyVM(p *DockerPlace, err error) {
 	case p.Guest.Asleep():
 		p.Err = NotInspectable(p.Guest.Subject(), "its state is "+p.Guest.Status)
 	case AgentTroubleOf(err) != parse.NoTrouble:
-		p.Err = s.agentLimit(p.Entry, p.Guest, err)
+		p.Err = classifyAgentError(s, p.Entry, p.Guest, err)
 	}
 }
 
 // rememberContainers keeps the names of containers and stacks for the command line, under keys such
 // as "stack 104". A Docker host has its destination in place of the VMID.
-func (s *Session) rememberContainers(places []*DockerPlace) {
+func rememberContainers(s *Session, places []*DockerPlace) {
 	names := map[string][]string{}
 	for _, p := range places {
 		if s.Env.Uncut && p.Place.Status == model.PlaceOK {
@@ -420,7 +420,7 @@ func (s *Session) rememberContainers(places []*DockerPlace) {
 			names["stack "+at] = append(names["stack "+at], show.Each(p.Containers, func(c model.Container) string { return c.Project })...)
 		}
 	}
-	s.addKnown(names)
+	addKnown(s, names)
 }
 
 func (p *DockerPlace) hasRootDocker() bool {

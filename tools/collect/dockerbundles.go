@@ -29,37 +29,37 @@ var (
 )
 
 // inspectWithSurveys lets the call's surveys of VMs also inspect the containers of the last call.
-func (s *Session) inspectWithSurveys() { s.surveysInspect().Store(true) }
+func inspectWithSurveys(s *Session) { surveysInspect(s).Store(true) }
 
-func (s *Session) surveysInspect() *atomic.Bool {
+func surveysInspect(s *Session) *atomic.Bool {
 	type key struct{}
 	return KeptFor[atomic.Bool](s.CallMemory(), key{})
 }
 
 // mayBundle is false for a recording, which holds each command by itself, and for a VM with its own SSH,
 // where a round costs little.
-func (s *Session) mayBundle(p *Place) bool { return s.Via == nil && !p.Routes(s).TriesSSH() }
+func mayBundle(s *Session, p *Place) bool { return s.Via == nil && !p.Routes(s).TriesSSH() }
 
 // expectedIDs returns the containers to inspect together with their list, or nil. The monitor mostly
 // wants only the list.
-func (s *Session) expectedIDs(p *Place) []string {
-	if !s.mayBundle(p) || !s.permits(vmSurveyBundle) || s.IsMonitor() || !s.Whole && !s.surveysInspect().Load() {
+func expectedIDs(s *Session, p *Place) []string {
+	if !mayBundle(s, p) || !s.permits(vmSurveyBundle) || s.IsMonitor() || !s.Whole && !surveysInspect(s).Load() {
 		return nil
 	}
-	return s.storedContainers(p).expected()
+	return loadContainers(s, p).expected()
 }
 
 // askVM sends a command to a VM that may be asked, and its survey if possible as the bundle.
-func (s *Session) askVM(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
+func askVM(s *Session, e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
 	if id == surveyCommand {
-		return p.Routes(s).AskInBundle(e, s.surveyBundle(p), id, values...)
+		return p.Routes(s).AskInBundle(e, surveyBundle(s, p), id, values...)
 	}
 	return p.Routes(s).Ask(e, id, values...)
 }
 
 // surveyBundle is nil if no containers are to be inspected with the survey.
-func (s *Session) surveyBundle(p *Place) *Bundle {
-	ids := s.expectedIDs(p)
+func surveyBundle(s *Session, p *Place) *Bundle {
+	ids := expectedIDs(s, p)
 	if ids == nil {
 		return nil
 	}
@@ -68,14 +68,14 @@ func (s *Session) surveyBundle(p *Place) *Bundle {
 		switch {
 		case IsUnrecorded(err):
 		case CauseOf(err) == show.CauseNotAllowed: // by the gate
-			s.pauseBundle(p)
+			pauseBundle(s, p)
 		case err != nil && spoiledOutput(err), reply.IsUndelivered(out.Stderr), inner.Exit == exitTimedOut:
-			s.pauseBundle(p) // the survey alone may fit the limits
+			pauseBundle(s, p) // the survey alone may fit the limits
 		case err == nil && troubleOfReply(out, err) == parse.OtherTrouble:
-			s.pauseBundle(p) // only the survey itself tells whether the VM cannot be read
+			pauseBundle(s, p) // only the survey itself tells whether the VM cannot be read
 		default:
 			parts, _, _ := bundle.Split(inner.Stdout)
-			s.pauseIfFruitless(p, parts, ids)
+			pauseIfFruitless(s, p, parts, ids)
 			return true
 		}
 		return false
@@ -85,14 +85,14 @@ func (s *Session) surveyBundle(p *Place) *Bundle {
 
 // pauseIfFruitless stops using a bundle whose parts failed although the containers were the expected ones,
 // as on a slow machine. The first part is the list.
-func (s *Session) pauseIfFruitless(p *Place, parts []bundle.Part, expected []string) {
+func pauseIfFruitless(s *Session, p *Place, parts []bundle.Part, expected []string) {
 	if len(parts) == 0 || !parts[0].Succeeded {
 		return
 	}
 	listed, _, _ := parse.DockerPs(parts[0].Stdout) // what cannot be parsed is not listed
 	isInspected := slices.ContainsFunc(parts, func(one bundle.Part) bool { return one.Command == p.Type+"-docker-inspect" && one.Succeeded })
 	if !isInspected && slices.Equal(containerIDs(listed), expected) {
-		s.pauseBundle(p)
+		pauseBundle(s, p)
 	}
 }
 
@@ -102,7 +102,7 @@ func containerIDs(listed []parse.Container) []string {
 }
 
 // keepDockerParts takes the IDs from the details themselves, which may come from another call's bundle.
-func (s *Session) keepDockerParts(p Machine, parts []bundle.Part) {
+func keepDockerParts(s *Session, p Machine, parts []bundle.Part) {
 	for _, part := range parts {
 		values := []string{p.Vmid()}
 		switch {
@@ -114,25 +114,25 @@ func (s *Session) keepDockerParts(p Machine, parts []bundle.Part) {
 			details, _, _ := parse.DockerInspect(part.Stdout) // an ID that is missing matches no list
 			values = append(values, show.Each(details, func(d parse.ContainerDetail) string { return d.ID })...)
 		}
-		s.keepPart(p.Entry, part.Command, values, transport.Result{Stdout: part.Stdout})
+		keepPart(s, p.Entry, part.Command, values, transport.Result{Stdout: part.Stdout})
 	}
 }
 
 // bundleSettings keeps the replies about the settings of some containers and of their daemon, from one command.
-func (s *Session) bundleSettings(p Machine, ids []string) {
-	if !s.mayBundle(p.Guest) {
+func bundleSettings(s *Session, p Machine, ids []string) {
+	if !mayBundle(s, p.Guest) {
 		return
 	}
 	vmid := []string{p.Vmid()}
 	values := slices.Concat(vmid, ids)
 	_, _ = cached(s, questionOf(p.Entry, "bundle "+settingsBundle, values), func() (struct{}, error) {
-		out, err := s.unwrapAgentReply(p, settingsBundle, values)
+		out, err := unwrapAgentReply(s, p, settingsBundle, values)
 		for _, part := range show.Only(bundle.Chained(out.Stdout), func(one bundle.Part) bool { return one.Succeeded }) {
 			asked := slices.Concat(vmid, []string{"container"}, ids)
 			if part.Command == "qemu-docker-overview" {
 				asked = slices.Concat(vmid, daemonInfo)
 			}
-			s.keepPart(p.Entry, part.Command, asked, transport.Result{Stdout: part.Stdout})
+			keepPart(s, p.Entry, part.Command, asked, transport.Result{Stdout: part.Stdout})
 		}
 		return struct{}{}, err
 	})

@@ -7,12 +7,12 @@ import (
 
 // readGroups finds the stacks of Swarm's tasks and Compose's hooks. That takes another command, which is
 // sent only if the list may have one of them.
-func (s *Session) readGroups(p *DockerPlace) {
+func readGroups(s *Session, p *DockerPlace) {
 	hasTasks := groups.HasTasks(p.listed)
 	if !hasTasks && !groups.MayHaveHook(p.listed) {
 		return
 	}
-	err := s.applyGroups(p)
+	err := applyGroups(s, p)
 	switch {
 	case err == nil:
 		return
@@ -27,8 +27,8 @@ func (s *Session) readGroups(p *DockerPlace) {
 	}
 }
 
-func (s *Session) applyGroups(p *DockerPlace) error {
-	out, err := s.run(p, "docker", "groups")
+func applyGroups(s *Session, p *DockerPlace) error {
+	out, err := runProgram(s, p, "docker", "groups")
 	if err != nil {
 		return err
 	}

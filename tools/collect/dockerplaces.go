@@ -10,10 +10,10 @@ import (
 
 // AllDockerPlaces are all guests, also those that cannot be asked now, and the docker
 // hosts.
-func (s *Session) AllDockerPlaces(inv *Inventory) (places []*DockerPlace) {
+func AllDockerPlaces(s *Session, inv *Inventory) (places []*DockerPlace) {
 	if inv != nil {
 		for _, c := range inv.Clusters {
-			s.OfflineNodes(c, "")
+			MissOfflineNodes(s, c, "")
 			for _, p := range inv.Places(c) {
 				if !p.Template {
 					places = append(places, NewDockerPlace(p))
@@ -21,10 +21,10 @@ func (s *Session) AllDockerPlaces(inv *Inventory) (places []*DockerPlace) {
 			}
 		}
 	}
-	return append(places, show.Each(s.DockerHosts(), NewDockerHost)...)
+	return append(places, show.Each(DockerHosts(s), NewDockerHost)...)
 }
 
-func (s *Session) dockerHost(name string) (*DockerPlace, error) {
+func findDockerHost(s *Session, name string) (*DockerPlace, error) {
 	var names []string
 	for _, e := range s.Dockers {
 		if strings.EqualFold(e.Dest, name) || strings.EqualFold(shortName(e.Dest), name) {
@@ -43,9 +43,9 @@ func (s *Session) dockerHost(name string) (*DockerPlace, error) {
 }
 
 // IsDockerHost reports whether a node is one of the docker hosts too, by its host key.
-func (s *Session) IsDockerHost(e *Entry) bool {
-	return slices.ContainsFunc(s.DockerHosts(), func(d *Entry) bool {
-		_, err := s.Runtimes(MachineAt(d, nil)) // shows the key
+func IsDockerHost(s *Session, e *Entry) bool {
+	return slices.ContainsFunc(DockerHosts(s), func(d *Entry) bool {
+		_, err := ReadRuntimes(s, MachineAt(d, nil)) // shows the key
 		return err == nil && e.sameKey(d)
 	})
 }

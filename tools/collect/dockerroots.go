@@ -7,9 +7,9 @@ import (
 	"pvelens/tools/parse"
 )
 
-// DockerRoot describes the root filesystem of one running Docker container in an LXC container,
+// ReadDockerRoot describes the root filesystem of one running Docker container in an LXC container,
 // read from the node. It is the zero value if none runs.
-func (s *Session) DockerRoot(e *Entry, vmid int) (parse.DockerRoot, error) {
+func ReadDockerRoot(s *Session, e *Entry, vmid int) (parse.DockerRoot, error) {
 	processes, err := Hear(s, e, "lxc-services", parse.DockerProcesses)
 	if err != nil || processes[vmid] == "" {
 		return parse.DockerRoot{}, err

@@ -4,23 +4,23 @@ import (
 	"cmp"
 )
 
-// run runs one form of a program where the place is: lxc-docker-ps,
+// runProgram runs one form of a program where the place is: lxc-docker-ps,
 // qemu-podman-inspect, host-docker-client. An error means that there is no exit
 // status of the program itself.
-func (s *Session) run(p *DockerPlace, program, verb string, ids ...string) (Output, error) {
+func runProgram(s *Session, p *DockerPlace, program, verb string, ids ...string) (Output, error) {
 	if p.isRootlessDocker() && program == "docker" {
-		return s.runRootless(p, program+"-"+verb, ids)
+		return runRootless(s, p, program+"-"+verb, ids)
 	}
-	return s.runOnce(p.readAs(), program+"-"+verb, ids)
+	return runOnce(s, p.readAs(), program+"-"+verb, ids)
 }
 
 // readAs returns the machine that commands address, which for a guest can be its entry in docker_hosts.
 func (p *DockerPlace) readAs() Machine { return cmp.Or(p.fallback, p).Machine }
 
 // ExpectSettings reads the settings of some containers of a VM's running Docker daemon, and the daemon's own,
-// with one command. The calls of [Session.RunOn] that follow use them, and report any error.
-func (s *Session) ExpectSettings(p *DockerPlace, ids []string) {
+// with one command. The calls of [RunOn] that follow use them, and report any error.
+func ExpectSettings(s *Session, p *DockerPlace, ids []string) {
 	if p.Place.Type == "qemu" && !p.isRootlessDocker() && len(ids) > 0 && len(ids) <= maxIDs {
-		s.bundleSettings(p.Machine, ids)
+		bundleSettings(s, p.Machine, ids)
 	}
 }

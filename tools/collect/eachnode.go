@@ -20,13 +20,13 @@ func (inv *Inventory) Narrow(node string) (Site, []*Cluster, error) {
 // Wants reports whether a node is meant: the zero Site means every one.
 func (at Site) Wants(node string) bool { return at.Node == "" || at.Node == node }
 
-// SitesOf are the nodes that an argument chooses: one, or with "" all. It says which of
+// ChooseSites are the nodes that an argument chooses: one, or with "" all. It says which of
 // them are offline.
-func (s *Session) SitesOf(inv *Inventory, node string) ([]Site, error) {
+func ChooseSites(s *Session, inv *Inventory, node string) ([]Site, error) {
 	at, clusters, err := inv.Narrow(node)
 	var out []Site
 	for _, c := range clusters {
-		s.OfflineNodes(c, at.Node)
+		MissOfflineNodes(s, c, at.Node)
 		for _, n := range c.Nodes() {
 			if at.Wants(n) {
 				out = append(out, Site{c, n})
@@ -37,8 +37,8 @@ func (s *Session) SitesOf(inv *Inventory, node string) ([]Site, error) {
 }
 
 // EntryOf is who is asked for a node. Where that is nobody, why says so, and the answer
-// is incomplete, unless the cluster calls the node offline, which OfflineNodes says.
-func (s *Session) EntryOf(c *Cluster, node string) (e *Entry, why string) {
+// is incomplete, unless the cluster calls the node offline, which MissOfflineNodes says.
+func EntryOf(s *Session, c *Cluster, node string) (e *Entry, why string) {
 	e, err := c.At(node)
 	if err == nil {
 		return e, ""

@@ -6,7 +6,7 @@ import (
 )
 
 // An EarlyRead is something that a call will need of each machine with Docker, and that can begin while
-// [Session.AskDocker] is still at work there. It only fills the session's cache, so it changes no result.
+// [ReadContainers] is still at work there. It only fills the session's cache, so it changes no result.
 // The steps are in their order, and any may be nil.
 type EarlyRead struct {
 	// WithList has a VM's containers inspected by the command that lists them, whoever sends that first.
@@ -19,7 +19,7 @@ type EarlyRead struct {
 	OnListed EarlyStep
 }
 
-// An EarlyStep starts reads with [Session.readAhead], and does not wait for them.
+// An EarlyStep starts reads with [readAhead], and does not wait for them.
 type EarlyStep func(*Session, *DockerPlace)
 
 // EarlyInspection is for a call that will inspect containers, although something else may search their guests
@@ -33,7 +33,7 @@ type earlyReads struct {
 }
 
 // Declare applies early reads to every machine that the call or one of its views asks from now on.
-func (s *Session) Declare(reads ...*EarlyRead) {
+func Declare(s *Session, reads ...*EarlyRead) {
 	all := Kept[earlyReads](s.CallMemory())
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -42,13 +42,13 @@ func (s *Session) Declare(reads ...*EarlyRead) {
 			all.declared = append(all.declared, read)
 		}
 		if read.WithList {
-			s.inspectWithSurveys()
+			inspectWithSurveys(s)
 		}
 	}
 }
 
 // startEarlyReads runs one step of each declared read.
-func (s *Session) startEarlyReads(p *DockerPlace, stepOf func(*EarlyRead) EarlyStep) {
+func startEarlyReads(s *Session, p *DockerPlace, stepOf func(*EarlyRead) EarlyStep) {
 	all := Kept[earlyReads](s.CallMemory())
 	all.mu.Lock()
 	declared := all.declared
@@ -65,7 +65,7 @@ func onRunning(r *EarlyRead) EarlyStep { return r.OnRunning }
 func onListed(r *EarlyRead) EarlyStep  { return r.OnListed }
 
 // readAhead runs a read in the background, on a copy of the place.
-func (s *Session) readAhead(p *DockerPlace, read func(*Session, *DockerPlace)) {
+func readAhead(s *Session, p *DockerPlace, read func(*Session, *DockerPlace)) {
 	view, own := s.ForCheck().Isolated(), *p
 	own.listed = slices.Clone(p.listed)
 	go func() {

@@ -1,13 +1,13 @@
 package collect
 
-// EarlySearch is for a call that will use [Session.StackFiles]. Its commands then run beside those that list containers.
+// EarlySearch is for a call that will use [ReadStackFiles]. Its commands then run beside those that list containers.
 var EarlySearch = &EarlyRead{OnReached: startInKnownVM, OnRunning: startSearch, OnListed: startMountSearch}
 
 // SparingSearch is [EarlySearch] for a call with more urgent requests to guest agents, of which a node runs only
 // four at once. In a VM that is new to it, the search begins only when it is asked for.
 var SparingSearch = &EarlyRead{OnReached: startInKnownVM, OnRunning: withoutAgents(startSearch), OnListed: withoutAgents(startMountSearch)}
 
-func usesAgent(s *Session, p *DockerPlace) bool { return p.isReadAsVM() && s.mayBundle(p.Guest) }
+func usesAgent(s *Session, p *DockerPlace) bool { return p.isReadAsVM() && mayBundle(s, p.Guest) }
 
 func withoutAgents(start EarlyStep) EarlyStep {
 	return func(s *Session, p *DockerPlace) {
@@ -20,24 +20,24 @@ func withoutAgents(start EarlyStep) EarlyStep {
 // startInKnownVM saves a round in a VM that had containers at the last call. Its command
 // reads nothing unless Docker runs.
 func startInKnownVM(s *Session, p *DockerPlace) {
-	if usesAgent(s, p) && s.hadContainers(p) {
-		s.readAhead(p, cacheComposeFiles)
+	if usesAgent(s, p) && hadContainers(s, p) {
+		readAhead(s, p, cacheComposeFiles)
 	}
 }
 
 func startSearch(s *Session, p *DockerPlace) {
-	s.readAhead(p, cacheComposeFiles)
-	s.readAhead(p, cacheObjects)
+	readAhead(s, p, cacheComposeFiles)
+	readAhead(s, p, cacheObjects)
 }
 
 // startMountSearch needs the list of containers, whose files show which further filesystems to search.
 func startMountSearch(s *Session, p *DockerPlace) {
 	if p.hasRootDocker() && p.Guest != nil {
-		s.readAhead(p, cacheSearch)
+		readAhead(s, p, cacheSearch)
 	}
 }
 
 // These only fill the session's cache, from which a later reader also gets any error.
-func cacheComposeFiles(s *Session, p *DockerPlace) { _, _ = s.composeFiles(p, usualSearch(p)) }
-func cacheSearch(s *Session, p *DockerPlace)       { _, _ = s.searchDisks(p, usualSearch(p)) }
-func cacheObjects(s *Session, p *DockerPlace)      { _, _ = s.readObjects(p) }
+func cacheComposeFiles(s *Session, p *DockerPlace) { _, _ = searchComposeFiles(s, p, usualSearch(p)) }
+func cacheSearch(s *Session, p *DockerPlace)       { _, _ = searchDisks(s, p, usualSearch(p)) }
+func cacheObjects(s *Session, p *DockerPlace)      { _, _ = readObjects(s, p) }

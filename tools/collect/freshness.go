@@ -17,12 +17,12 @@ const (
 
 // SampleAge returns the age of pvestatd's last sample by the node's own clock, and whether that
 // is too old to count as current. The age is 0 if the sample is recent or missing.
-func (s *Session) SampleAge(c *Cluster, node string) (age time.Duration, stale bool) {
+func SampleAge(s *Session, c *Cluster, node string) (age time.Duration, stale bool) {
 	sampled := c.State.RRD.Nodes[node].Time
-	if sampled == nil || !s.Older(c, node, *sampled, slowAfter) {
+	if sampled == nil || !IsOlder(s, c, node, *sampled, slowAfter) {
 		return 0, false
 	}
-	now, err := s.clockOf(c, node)
+	now, err := readClockOf(s, c, node)
 	if err != nil {
 		return 0, false
 	}
@@ -32,8 +32,8 @@ func (s *Session) SampleAge(c *Cluster, node string) (age time.Duration, stale b
 
 // correctSamples returns the states of guests that were started or stopped after pvestatd's last
 // sample, for a node that does not show their processes. It reads the task list only if the sample is old or, when judging, would raise an alarm.
-func (s *Session) correctSamples(c *Cluster, node string, judging bool) map[int]string {
-	age, stale := s.SampleAge(c, node)
+func correctSamples(s *Session, c *Cluster, node string, judging bool) map[int]string {
+	age, stale := SampleAge(s, c, node)
 	lacksStates := slices.ContainsFunc(c.State.Guests, func(g parse.GuestRef) bool { return g.Node == node && !c.observed[g.VMID] })
 	if age > 0 {
 		what := show.Either(lacksStates, "guest states and usage", "usage figures")
@@ -43,7 +43,7 @@ func (s *Session) correctSamples(c *Cluster, node string, judging bool) map[int]
 		s.Incomplete()
 	}
 	if age > 0 && lacksStates || judging && c.hasStoppedAutostartGuest(node) {
-		return c.statesAfterTasks(node, s.tasksIfQuick(c, node))
+		return c.statesAfterTasks(node, readTasksIfQuick(s, c, node))
 	}
 	return nil
 }
@@ -63,9 +63,9 @@ func (c *Cluster) hasStoppedAutostartGuest(node string) bool {
 	})
 }
 
-// tasksIfQuick returns nil for a node that is slow to answer, because the rest of the call waits
+// readTasksIfQuick returns nil for a node that is slow to answer, because the rest of the call waits
 // for the inventory.
-func (s *Session) tasksIfQuick(c *Cluster, node string) []parse.Task {
+func readTasksIfQuick(s *Session, c *Cluster, node string) []parse.Task {
 	const patience = 2 * time.Second
 	quiet := s.Isolated()
 	tasks := make(chan []parse.Task, 1)
@@ -73,7 +73,7 @@ func (s *Session) tasksIfQuick(c *Cluster, node string) []parse.Task {
 		defer close(tasks)
 		defer logPanic()
 		if e, err := c.At(node); err == nil {
-			tasks <- quiet.Tasks(e).Value.Tasks
+			tasks <- ReadTasks(quiet, e).Value.Tasks
 		}
 	}()
 	select {

@@ -2,11 +2,11 @@ package collect
 
 import "pvelens/tools/parse"
 
-// GuestFstab returns the entries of a running guest's fstab. It knows more types of filesystem than
-// [Session.GuestSystem].
-func (s *Session) GuestFstab(e *Entry, p *Place) ([]parse.SystemMount, error) {
+// ReadFstab returns the entries of a running guest's fstab. It knows more types of filesystem than
+// [ReadSystem].
+func ReadFstab(s *Session, e *Entry, p *Place) ([]parse.SystemMount, error) {
 	if p.Type == "lxc" {
-		pid, _, err := s.containerInits(e, p.VMID)
+		pid, _, err := findInits(s, e, p.VMID)
 		if err != nil {
 			return nil, err
 		}
@@ -15,9 +15,9 @@ func (s *Session) GuestFstab(e *Entry, p *Place) ([]parse.SystemMount, error) {
 	}
 	const noSuchFile = 2
 	place := MachineAt(e, p)
-	out, err := s.runInVM(place, "qemu-fstab", []string{place.Vmid()})
+	out, err := runInVM(s, place, "qemu-fstab", []string{place.Vmid()})
 	if err != nil {
-		return nil, s.agentLimit(e, p, err)
+		return nil, classifyAgentError(s, e, p, err)
 	}
 	if out.Exit > noSuchFile {
 		return nil, failureOf(out)

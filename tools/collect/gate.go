@@ -8,23 +8,23 @@ import (
 	"pvelens/tools/show"
 )
 
-// UpToDate returns the hosts that are known to have no reason for a refusal with the cause.
-func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
+// FindUpToDate returns the hosts that are known to have no reason for a refusal with the cause.
+func FindUpToDate(s *Session, cause show.Cause) (hosts []string) {
 	quiet := s.Isolated()
 	hosts = Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *Entry) string {
 		host := e.Host.Load()
 		switch {
-		case host == nil || s.NodeFailure(e) != nil:
+		case host == nil || NodeFailure(s, e) != nil:
 			return ""
 		case cause == show.CauseSudoRefused:
 			return show.If(!s.SudoLacksPrograms(host), e.Name())
 		case host.Become != allowlist.ViaGate: // a gate for files needs no become, and shows only by refusing
 			return show.If(s.IsCallComplete(), e.Name())
 		}
-		gate, err := quiet.GateOf(e)
+		gate, err := ReadGate(quiet, e)
 		return show.If(err == nil && gate.IsCurrent(), e.Name())
 	})
-	if inv := s.Last(); inv != nil && cause == show.CauseGateOutdated {
+	if inv := LastInventory(s); inv != nil && cause == show.CauseGateOutdated {
 		for _, p := range show.Only(inv.VMsWithSSH(), func(p *Place) bool { return p.Routes(quiet).ReadsOverSSH() }) {
 			hosts = append(hosts, p.route().Destination)
 		}
@@ -41,8 +41,8 @@ type Gate struct {
 	Logs    string            `json:"logs"` // none, all, or a list
 }
 
-// GateOf asks the gate of a host.
-func (s *Session) GateOf(e *Entry) (gate Gate, err error) {
+// ReadGate asks the gate of a host.
+func ReadGate(s *Session, e *Entry) (gate Gate, err error) {
 	b, err := s.Ask(s.Ctx, e, "gate-version")
 	if err == nil && (json.Unmarshal(b, &gate) != nil || gate.SHA256 == "") {
 		err = Errorf(show.Unsupported, "the gate's version cannot be read").WithHint("%s", allowlist.GateUpdateHint())

@@ -7,17 +7,17 @@ import (
 	"pvelens/tools/parse/procfs"
 )
 
-// GuestFilterRules reads the iptables rules of a running guest, which costs a Perl start for a VM. It does so
+// ReadFilterRules reads the iptables rules of a running guest, which costs a Perl start for a VM. It does so
 // only if their kernel module is loaded already, as it is where Docker runs.
-func (s *Session) GuestFilterRules(e *Entry, p *Place, init procfs.PID, runsDocker bool) (netfilter.Rules, error) {
+func ReadFilterRules(s *Session, e *Entry, p *Place, init procfs.PID, runsDocker bool) (netfilter.Rules, error) {
 	var state netfilter.State
 	if p.Type == "lxc" && init != 0 {
-		state = s.filterState(e, init)
+		state = readFilterState(s, e, init)
 	}
 	if !runsDocker && !state.Loaded {
 		return netfilter.Rules{}, NotInspectable(p.Subject(), "listing its rules could load a kernel module")
 	}
-	out, err := s.runInGuest(e, p, "filter", "rules")
+	out, err := runInGuest(s, e, p, "filter", "rules")
 	if err != nil {
 		return netfilter.Rules{}, err
 	}
@@ -38,8 +38,8 @@ type filterStateKey struct {
 	init  procfs.PID
 }
 
-// filterState is the zero value if it cannot be read.
-func (s *Session) filterState(e *Entry, init procfs.PID) netfilter.State {
+// readFilterState is the zero value if it cannot be read.
+func readFilterState(s *Session, e *Entry, init procfs.PID) netfilter.State {
 	state, _ := Once(s, filterStateKey{e, init}, func() (netfilter.State, error) {
 		out, err := s.Exec(s.Ctx, e, "lxc-filter-state", strconv.Itoa(int(init)))
 		return netfilter.ParseState(out.Stdout, out.Exit), err

@@ -12,25 +12,25 @@ import (
 // This file reads the inside of guests. Errors with the cause show.CauseNotInspectable mark
 // permanent limits; all others are failures.
 
-// GuestSystem returns the mounts, fstab and OS release of a running guest. For a VM this
+// ReadSystem returns the mounts, fstab and OS release of a running guest. For a VM this
 // costs a Perl start. A container's mounts can be present together with an error.
-func (s *Session) GuestSystem(e *Entry, p *Place) (parse.GuestSystem, error) {
+func ReadSystem(s *Session, e *Entry, p *Place) (parse.GuestSystem, error) {
 	if p.Type == "qemu" {
-		return s.vmSystem(e, p)
+		return readVMSystem(s, e, p)
 	}
 	var system parse.GuestSystem
 	var mounts []parse.SystemMount
 	var mountsErr, filesErr error
 	Together(
-		func() { mounts, mountsErr = s.ContainerMounts(e, p.VMID) },
-		func() { system, filesErr = s.containerFiles(e, p) },
+		func() { mounts, mountsErr = ReadContainerMounts(s, e, p.VMID) },
+		func() { system, filesErr = readSystemFiles(s, e, p) },
 	)
 	system.Mounts = mounts
 	return system, cmp.Or(mountsErr, filesErr)
 }
 
-func (s *Session) vmSystem(e *Entry, p *Place) (parse.GuestSystem, error) {
-	out, err := s.runInGuest(e, p, "system", "files")
+func readVMSystem(s *Session, e *Entry, p *Place) (parse.GuestSystem, error) {
+	out, err := runInGuest(s, e, p, "system", "files")
 	if err != nil {
 		return parse.GuestSystem{}, err
 	}
@@ -46,11 +46,11 @@ func (s *Session) vmSystem(e *Entry, p *Place) (parse.GuestSystem, error) {
 	return system, nil
 }
 
-// GuestUnits returns the failed, restarting and running services of a running guest, or nil
+// ReadUnits returns the failed, restarting and running services of a running guest, or nil
 // if the guest does not use systemd.
-func (s *Session) GuestUnits(e *Entry, p *Place) ([]parse.GuestUnit, error) {
+func ReadUnits(s *Session, e *Entry, p *Place) ([]parse.GuestUnit, error) {
 	out, err := Once(s, question{e: e, form: "failed units", values: p.Subject()}, func() (Output, error) {
-		return s.runInGuest(e, p, "failed", "units")
+		return runInGuest(s, e, p, "failed", "units")
 	})
 	switch {
 	case err != nil:
@@ -70,13 +70,13 @@ func (s *Session) GuestUnits(e *Entry, p *Place) ([]parse.GuestUnit, error) {
 	return units, nil
 }
 
-// GuestInodes returns the inode usage of a running guest, or nil if it has no ext4 or XFS
+// ReadInodes returns the inode usage of a running guest, or nil if it has no ext4 or XFS
 // filesystem, or no df.
-func (s *Session) GuestInodes(e *Entry, p *Place) ([]parse.InodeUse, error) {
-	if inodes, ok, err := s.inodesFromNode(e, p); ok || err != nil {
+func ReadInodes(s *Session, e *Entry, p *Place) ([]parse.InodeUse, error) {
+	if inodes, ok, err := readInodesFromNode(s, e, p); ok || err != nil {
 		return inodes, err
 	}
-	out, err := s.runInGuest(e, p, "df", "inodes")
+	out, err := runInGuest(s, e, p, "df", "inodes")
 	rejected := slices.Contains([]int{1, 64, 127}, out.Exit) // GNU, BSD, not installed
 	switch {
 	case err != nil:

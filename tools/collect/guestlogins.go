@@ -9,52 +9,52 @@ import (
 
 // This file tests the SSH destinations of guests, mostly with commands that a scan sends anyway.
 
-// LostRoute returns the failure of a running guest's own SSH if nothing else can read the guest, or else nil.
-func (s *Session) LostRoute(p *Place) error {
-	if host := s.FallbackHost(p); host != nil {
-		if err := s.hostFailure(host); err != nil {
+// CheckRoute returns the failure of a running guest's own SSH if nothing else can read the guest, or else nil.
+func CheckRoute(s *Session, p *Place) error {
+	if host := FindFallbackHost(s, p); host != nil {
+		if err := checkHost(s, host); err != nil {
 			return err
 		}
 	}
 	if !p.Routes(s).TriesSSH() && !p.IsDockerHost() {
 		return nil
 	}
-	_, readErr := s.guestRuntimes(p)
+	_, readErr := readGuestRuntimes(s, p)
 	if readErr == nil || CauseOf(readErr).IsRefusal() { // which has an alert of its own
 		return nil
 	}
 	if p.Routes(s).TriesSSH() {
 		switch _, err := p.Routes(s).LogIn(); {
 		case errors.Is(err, errOnlyHostCommands) && p.IsDockerHost():
-			return s.hostSudoFailure(p.mergedHosts()[0].Entry)
+			return checkHostSudo(s, p.mergedHosts()[0].Entry)
 		case err != nil && !CauseOf(err).IsLimit():
 			return Wrapf(err, "SSH to %s", p.route().Destination)
 		case errors.As(readErr, new(sshError)) && !CauseOf(readErr).IsLimit():
 			return readErr
 		}
 	}
-	return s.DockerHostFailure(p)
+	return CheckDockerHost(s, p)
 }
 
-// DockerHostFailure returns why a guest's entry in docker_hosts runs no command, or nil.
-func (s *Session) DockerHostFailure(p *Place) error {
+// CheckDockerHost returns why a guest's entry in docker_hosts runs no command, or nil.
+func CheckDockerHost(s *Session, p *Place) error {
 	if !p.IsDockerHost() {
 		return nil
 	}
-	return s.hostFailure(p.mergedHosts()[0].Entry)
+	return checkHost(s, p.mergedHosts()[0].Entry)
 }
 
-func (s *Session) hostFailure(e *Entry) error {
-	if _, err := s.Runtimes(MachineAt(e, nil)); err != nil && !CauseOf(err).IsLimit() && !CauseOf(err).IsRefusal() {
+func checkHost(s *Session, e *Entry) error {
+	if _, err := ReadRuntimes(s, MachineAt(e, nil)); err != nil && !CauseOf(err).IsLimit() && !CauseOf(err).IsRefusal() {
 		return Wrapf(err, "SSH to %s", e.Dest)
 	}
 	return nil
 }
 
-// hostSudoFailure tells a broken sudo from a rule that lists programs. If Docker runs, its query shows that.
-func (s *Session) hostSudoFailure(e *Entry) error {
-	if seen, err := s.Runtimes(MachineAt(e, nil)); err != nil || seen.Docker == parse.Present {
-		return s.hostFailure(e)
+// checkHostSudo tells a broken sudo from a rule that lists programs. If Docker runs, its query shows that.
+func checkHostSudo(s *Session, e *Entry) error {
+	if seen, err := ReadRuntimes(s, MachineAt(e, nil)); err != nil || seen.Docker == parse.Present {
+		return checkHost(s, e)
 	}
 	if _, err := s.Exec(s.Ctx, e, "host-mount-points", "1"); err != nil && AsError(err).Code == show.PermissionDenied {
 		return Wrapf(err, "SSH to %s", e.Dest)

@@ -9,9 +9,9 @@ import (
 
 // This file reads the evidence behind failures inside guests.
 
-// UnitFailures returns the failures of a guest's systemd units in the last seven days.
-func (s *Session) UnitFailures(e *Entry, p *Place) ([]parse.UnitFailure, error) {
-	out, err := s.runInGuest(e, p, "unit", "failures")
+// ReadUnitFailures returns the failures of a guest's systemd units in the last seven days.
+func ReadUnitFailures(s *Session, e *Entry, p *Place) ([]parse.UnitFailure, error) {
+	out, err := runInGuest(s, e, p, "unit", "failures")
 	if err != nil {
 		return nil, err
 	}
@@ -21,12 +21,12 @@ func (s *Session) UnitFailures(e *Entry, p *Place) ([]parse.UnitFailure, error) 
 // journalSearches are the last parts of the IDs of the commands that classify errors.
 var journalSearches = []string{"a", "b", "c", "d", "e", "f"}
 
-// JournalErrors returns the known errors that a guest's units logged in a period. It enters
+// ReadJournalErrors returns the known errors that a guest's units logged in a period. It enters
 // the guest once for each search, and a single failure makes the others useless.
-func (s *Session) JournalErrors(e *Entry, p *Place, since, until int64) ([]parse.LoggedError, error) {
+func ReadJournalErrors(s *Session, e *Entry, p *Place, since, until int64) ([]parse.LoggedError, error) {
 	var searches []parse.JournalSearch
 	for _, name := range journalSearches {
-		out, err := s.runInGuest(e, p, "errors", name, fmt.Sprint("@", since), fmt.Sprint("@", until))
+		out, err := runInGuest(s, e, p, "errors", name, fmt.Sprint("@", since), fmt.Sprint("@", until))
 		if err != nil {
 			return nil, err
 		}
@@ -39,13 +39,13 @@ func (s *Session) JournalErrors(e *Entry, p *Place, since, until int64) ([]parse
 	return parse.JournalErrors(searches), nil
 }
 
-// VMKernelLog returns the known kernel messages of a VM. It is empty without a journal.
-func (s *Session) VMKernelLog(e *Entry, p *Place) (parse.Journal, error) {
+// ReadVMKernelLog returns the known kernel messages of a VM. It is empty without a journal.
+func ReadVMKernelLog(s *Session, e *Entry, p *Place) (parse.Journal, error) {
 	const withoutJournal = "it has no searchable systemd journal"
-	if s.VMOverview(e, p).OpenRC.InUse() {
+	if ReadVMOverview(s, e, p).OpenRC.InUse() {
 		return parse.Journal{}, NotInspectable(p.Subject(), withoutJournal)
 	}
-	out, err := s.runInGuest(e, p, "kernel", "log")
+	out, err := runInGuest(s, e, p, "kernel", "log")
 	if err != nil {
 		return parse.Journal{}, err
 	}

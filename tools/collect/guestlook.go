@@ -11,9 +11,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// Snapshots are a guest's snapshots, as its configuration tells them. The tasks of
+// ReadSnapshots are a guest's snapshots, as its configuration tells them. The tasks of
 // its node are read only where one is unfinished, to see whether one is at it.
-func (s *Session) Snapshots(p *Place) []model.Snapshot {
+func ReadSnapshots(s *Session, p *Place) []model.Snapshot {
 	rows := model.SnapshotRows(*p.Config, s.Judged)
 	if !slices.ContainsFunc(rows, model.Snapshot.Unfinished) {
 		return rows
@@ -23,13 +23,13 @@ func (s *Session) Snapshots(p *Place) []model.Snapshot {
 		s.Miss(p.Node, Wrapf(err, "could not check for running snapshot tasks of %s", p.Who()))
 		return rows
 	}
-	model.Explain(rows, s.Tasks(e).Value.Tasks, p.VMID, p.Filed().Boot())
+	model.Explain(rows, ReadTasks(s, e).Value.Tasks, p.VMID, p.Filed().Boot())
 	return rows
 }
 
-// Look reads what its node tells about a guest, all at once; the node's tasks
+// ReadGuestLook reads what its node tells about a guest, all at once; the node's tasks
 // only when they are wanted.
-func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
+func ReadGuestLook(s *Session, p *Place, tasks bool) model.GuestLook {
 	l := p.Filed()
 	l.Now = s.Judged
 	e, err := p.In.At(p.Node)
@@ -45,9 +45,9 @@ func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
 	}
 	jobs := []func(){}
 	if tasks {
-		jobs = append(jobs, func() { l.Tasks = s.Tasks(e).Value.Tasks })
+		jobs = append(jobs, func() { l.Tasks = ReadTasks(s, e).Value.Tasks })
 		if l.ArrivingLock() {
-			jobs = append(jobs, func() { l.Elsewhere, l.NotRead = s.tasksElsewhere(p) })
+			jobs = append(jobs, func() { l.Elsewhere, l.NotRead = readTasksElsewhere(s, p) })
 		}
 	}
 	if !p.Template {
@@ -65,23 +65,23 @@ func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
 		})
 	}
 	if p.Type == "qemu" && p.Status == model.Running {
-		jobs = append(jobs, func() { l.Agent, l.AgentState = s.agentDisks(e, p) })
+		jobs = append(jobs, func() { l.Agent, l.AgentState = readAgentDisks(s, e, p) })
 	}
 	Together(jobs...)
 	l.AgentWorked = l.AgentUnresponsive() && p.Routes(s).AgentWorked(e)
 	return l
 }
 
-// tasksElsewhere reads the tasks of the nodes that a guest is not on, and names those
+// readTasksElsewhere reads the tasks of the nodes that a guest is not on, and names those
 // that did not tell.
-func (s *Session) tasksElsewhere(p *Place) (tasks []parse.Task, silent []string) {
+func readTasksElsewhere(s *Session, p *Place) (tasks []parse.Task, silent []string) {
 	nodes := show.Only(p.In.Nodes(), func(n string) bool { return n != p.Node })
 	for i, read := range Each(nodes, func(node string) []parse.Task {
 		e, err := p.In.At(node)
 		if err != nil {
 			return nil
 		}
-		return s.Tasks(e).Value.Tasks
+		return ReadTasks(s, e).Value.Tasks
 	}) {
 		if read == nil {
 			silent = append(silent, nodes[i])
@@ -91,14 +91,14 @@ func (s *Session) tasksElsewhere(p *Place) (tasks []parse.Task, silent []string)
 	return tasks, silent
 }
 
-// agentDisks asks a VM's agent for its filesystems, unless it must not be asked.
-func (s *Session) agentDisks(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble) {
+// readAgentDisks asks a VM's agent for its filesystems, unless it must not be asked.
+func readAgentDisks(s *Session, e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble) {
 	if _, reason := p.Unreadable(); reason != "" {
 		return nil, parse.NoTrouble
 	}
-	filesystems, trouble, err := s.VMFilesystems(e, p)
+	filesystems, trouble, err := ReadVMFilesystems(s, e, p)
 	if err == nil { // the status says that the agent responds only if it has
-		return filesystems, s.agentBesideSSH(e, p, false)
+		return filesystems, checkAgentBesideSSH(s, e, p, false)
 	}
 	if trouble == parse.AgentBlocked || trouble == parse.AgentUnsupported {
 		s.Note(p.Node, err) // the guest refuses, so there is nothing to read
@@ -108,9 +108,9 @@ func (s *Session) agentDisks(e *Entry, p *Place) (*parse.AgentFilesystems, parse
 	return filesystems, trouble
 }
 
-// NeighbourAddresses returns the IPv4 addresses at which a guest's node has seen its MAC
+// ReadNeighbourAddresses returns the IPv4 addresses at which a guest's node has seen its MAC
 // addresses. It is empty if the neighbour table cannot be read.
-func (s *Session) NeighbourAddresses(p *Place) []netip.Addr {
+func ReadNeighbourAddresses(s *Session, p *Place) []netip.Addr {
 	e, err := p.In.At(p.Node)
 	if err != nil || p.Config == nil {
 		return nil

@@ -8,17 +8,17 @@ import (
 	"pvelens/tools/show"
 )
 
-// GuestMounts returns the mount table of an LXC guest that runs containers, or nil if it
+// ReadGuestMounts returns the mount table of an LXC guest that runs containers, or nil if it
 // was not read completely.
-func (s *Session) GuestMounts(p *DockerPlace) []parse.GuestMount {
-	return s.guestMounts(p, s.Miss)
+func ReadGuestMounts(s *Session, p *DockerPlace) []parse.GuestMount {
+	return readMountTable(s, p, s.Miss)
 }
 
-func (s *Session) guestMounts(p *DockerPlace, failed func(string, error)) []parse.GuestMount {
+func readMountTable(s *Session, p *DockerPlace, failed func(string, error)) []parse.GuestMount {
 	if p.Entry == nil { // its node does not answer
 		return nil
 	}
-	seen, err := s.Runtimes(p.Machine)
+	seen, err := ReadRuntimes(s, p.Machine)
 	if err == nil && seen.First == "" {
 		err = Errorf(show.Unsupported, "the init process of CT %s was not found, so its mounts are unknown", p.Vmid())
 	}
@@ -33,9 +33,9 @@ func (s *Session) guestMounts(p *DockerPlace, failed func(string, error)) []pars
 	return mounts.Value
 }
 
-// ScannedGuestMounts is GuestMounts for a scan. It reads the table only if a volume could be
+// ReadScannedGuestMounts is ReadGuestMounts for a scan. It reads the table only if a volume could be
 // bound to a mount point that backups skip. The scan is complete without it.
-func (s *Session) ScannedGuestMounts(p *DockerPlace) []parse.GuestMount {
+func ReadScannedGuestMounts(s *Session, p *DockerPlace) []parse.GuestMount {
 	if p.Guest == nil || p.Guest.Type != "lxc" || p.Guest.Config == nil || len(p.Containers) == 0 {
 		return nil
 	}
@@ -43,5 +43,5 @@ func (s *Session) ScannedGuestMounts(p *DockerPlace) []parse.GuestMount {
 	if !slices.ContainsFunc(model.Excluded("lxc", p.Guest.Config.Current), unintended) {
 		return nil
 	}
-	return s.guestMounts(p, ignoreProblem)
+	return readMountTable(s, p, ignoreProblem)
 }

@@ -9,9 +9,9 @@ import (
 
 const withoutAPT = "only guests with APT are supported"
 
-// GuestAptState reads the files of APT and dpkg inside a running guest.
-func (s *Session) GuestAptState(e *Entry, p *Place) (parse.AptState, error) {
-	out, err := s.runAptCommand(e, p, "state")
+// ReadAptState reads the files of APT and dpkg inside a running guest.
+func ReadAptState(s *Session, e *Entry, p *Place) (parse.AptState, error) {
+	out, err := runAptCommand(s, e, p, "state")
 	if err != nil {
 		return parse.AptState{}, err
 	}
@@ -32,10 +32,10 @@ func (s *Session) GuestAptState(e *Entry, p *Place) (parse.AptState, error) {
 	return state, nil
 }
 
-// GuestAptPackages has APT list the installed packages of a running guest. It costs the guest
+// ReadAptPackages has APT list the installed packages of a running guest. It costs the guest
 // up to a few seconds of CPU.
-func (s *Session) GuestAptPackages(e *Entry, p *Place) ([]parse.AptPackage, error) {
-	out, err := s.runAptCommand(e, p, "list")
+func ReadAptPackages(s *Session, e *Entry, p *Place) ([]parse.AptPackage, error) {
+	out, err := runAptCommand(s, e, p, "list")
 	if err != nil {
 		return nil, err
 	}
@@ -49,13 +49,13 @@ func (s *Session) GuestAptPackages(e *Entry, p *Place) ([]parse.AptPackage, erro
 	return packages, nil
 }
 
-func (s *Session) runAptCommand(e *Entry, p *Place, verb string) (Output, error) {
+func runAptCommand(s *Session, e *Entry, p *Place, verb string) (Output, error) {
 	if p.Type == "lxc" {
-		if err := s.lookInto(MachineAt(e, p)); err != nil {
+		if err := lookInto(s, MachineAt(e, p)); err != nil {
 			return Output{}, err
 		}
 	}
-	out, err := s.runInGuest(e, p, "apt", verb)
+	out, err := runInGuest(s, e, p, "apt", verb)
 	switch {
 	case err != nil:
 		return out, err

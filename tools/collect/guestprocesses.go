@@ -18,34 +18,34 @@ const needsStates = NeedConfigs | NeedLive
 // memberPatience is how long the inventory waits for a member after the rest has been read.
 const memberPatience = 2 * time.Second
 
-func (s *Session) guestProcesses(e *Entry) (parse.GuestProcesses, error) {
+func readGuestProcesses(s *Session, e *Entry) (parse.GuestProcesses, error) {
 	return Hear(s, e, "guest-processes", parse.ParseGuestProcesses)
 }
 
 // requestGuestProcesses asks every node beside the inventory, so that it costs no round trip.
-func (s *Session) requestGuestProcesses() {
+func requestGuestProcesses(s *Session) {
 	quiet := s.Isolated()
 	for _, e := range s.Nodes {
 		go func() {
 			defer func() { _ = recover() }() // it panics again where the reply is used
-			_, _ = quiet.guestProcesses(e)
+			_, _ = readGuestProcesses(quiet, e)
 		}()
 	}
 }
 
 // observeGuests corrects the cluster's samples. A guest whose node cannot tell keeps its sample, whose age is noted.
-func (s *Session) observeGuests(c *Cluster) {
+func observeGuests(s *Session, c *Cluster) {
 	type reply struct {
 		parse.GuestProcesses
 		err      error
 		wasAsked bool
 	}
 	replies := By(c.Nodes(), func(node string) reply {
-		e, err := s.promptMember(c, node)
+		e, err := awaitMember(s, c, node)
 		if err != nil {
 			return reply{err: err}
 		}
-		processes, err := s.Isolated().guestProcesses(e)
+		processes, err := readGuestProcesses(s.Isolated(), e)
 		if err != nil && CauseOf(err) != show.CauseNotRecorded && c.hasGuestsOn(node) {
 			s.Tolerate(node, err)
 		}
@@ -65,7 +65,7 @@ func (s *Session) observeGuests(c *Cluster) {
 		node := replies[g.Node]
 		run, isRunning := node.Running[g.VMID]
 		switch {
-		case !isSampled && len(rrd.UnknownFamilies) > 0 && !c.filled: // OtherNumbers may still find its sample
+		case !isSampled && len(rrd.UnknownFamilies) > 0 && !c.filled: // ReadOtherNumbers may still find its sample
 		case isRunning:
 			rrd.Guests[g.VMID], c.observed[g.VMID] = model.RunningSample(old, node.Now, run, c.Config(g.VMID), rrd.Nodes[g.Node]), true
 		case node.Covers(g.Type):
@@ -78,14 +78,14 @@ func (s *Session) observeGuests(c *Cluster) {
 
 // MissStateOf records it if a guest's node has failed to show its state. A call about one guest needs that,
 // because it keeps the problems of the inventory to itself.
-func (s *Session) MissStateOf(p *Place) { s.Miss(p.Node, p.In.stateFailures[p.Node]) }
+func MissStateOf(s *Session, p *Place) { s.Miss(p.Node, p.In.stateFailures[p.Node]) }
 
 // HasFailedState reports whether a guest's node has failed to show its state.
 func (p *Place) HasFailedState() bool { return p.In.stateFailures[p.Node] != nil }
 
-// promptMember is [Cluster.At], but gives up on a node that is slow to answer, because the rest of the call waits for
+// awaitMember is [Cluster.At], but gives up on a node that is slow to answer, because the rest of the call waits for
 // the inventory. A recording must not depend on that.
-func (s *Session) promptMember(c *Cluster, node string) (*Entry, error) {
+func awaitMember(s *Session, c *Cluster, node string) (*Entry, error) {
 	if model.Offline(c.State, node) || s.Via != nil {
 		return c.At(node)
 	}

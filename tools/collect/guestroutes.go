@@ -11,7 +11,7 @@ import (
 
 // This file tells a session what it needs to know of guests.
 
-func (s *Session) findRoutes(inv *Inventory) {
+func findRoutes(s *Session, inv *Inventory) {
 	for _, c := range inv.Clusters {
 		c.routes = map[int]*SSHRoute{}
 		for _, listed := range s.Profile.VMs {

@@ -6,9 +6,9 @@ import (
 	"pvelens/tools/parse"
 )
 
-// VMNetwork reads the IPv4 addresses and routes of a running VM, which costs a Perl start.
-func (s *Session) VMNetwork(e *Entry, p *Place) (parse.NetworkNamespace, error) {
-	out, err := s.runInGuest(e, p, "routing", "tables")
+// ReadVMNetwork reads the IPv4 addresses and routes of a running VM, which costs a Perl start.
+func ReadVMNetwork(s *Session, e *Entry, p *Place) (parse.NetworkNamespace, error) {
+	out, err := runInGuest(s, e, p, "routing", "tables")
 	if err != nil {
 		return parse.NetworkNamespace{}, err
 	}
@@ -24,10 +24,10 @@ func (s *Session) VMNetwork(e *Entry, p *Place) (parse.NetworkNamespace, error) 
 	return network, nil
 }
 
-// GuestRouteRules reads all policy routing rules of a running guest.
-func (s *Session) GuestRouteRules(e *Entry, p *Place) ([]parse.PolicyRule, error) {
+// ReadRouteRules reads all policy routing rules of a running guest.
+func ReadRouteRules(s *Session, e *Entry, p *Place) ([]parse.PolicyRule, error) {
 	const notInstalled = 127
-	out, err := s.runInGuest(e, p, "route", "rules")
+	out, err := runInGuest(s, e, p, "route", "rules")
 	switch {
 	case err != nil:
 		return nil, err

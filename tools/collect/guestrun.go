@@ -6,27 +6,27 @@ import (
 	"pvelens/tools/parse"
 )
 
-func (s *Session) runOnce(p Machine, command string, ids []string) (Output, error) {
+func runOnce(s *Session, p Machine, command string, ids []string) (Output, error) {
 	form, values := p.formOf(command, ids)
 	// Several checks can need the same output, and each command may start Perl.
-	return Once(s, runKey(p, form, values), func() (Output, error) { return s.runForm(p, form, values) })
+	return Once(s, runKey(p, form, values), func() (Output, error) { return runForm(s, p, form, values) })
 }
 
 func runKey(p Machine, form string, values []string) question {
 	return question{e: p.Entry, form: "run " + form, values: strings.Join(values, " ")}
 }
 
-// forgetRun makes the next [Session.runOnce] of a command without IDs send it again.
-func (s *Session) forgetRun(p Machine, command string) {
+// forgetRun makes the next [runOnce] of a command without IDs send it again.
+func forgetRun(s *Session, p Machine, command string) {
 	form, values := p.formOf(command, nil)
-	s.takePart(p.Entry, form, values)
+	takePart(s, p.Entry, form, values)
 	s.Forget(questionOf(p.Entry, form, values))
 	s.Forget(runKey(p, form, values))
 }
 
-func (s *Session) runForm(p Machine, form string, values []string) (Output, error) {
+func runForm(s *Session, p Machine, form string, values []string) (Output, error) {
 	if p.Kind() == "qemu" {
-		return s.runInVM(p, form, values)
+		return runInVM(s, p, form, values)
 	}
 	out, err := s.Exec(s.Ctx, p.Entry, form, values...)
 	if err != nil {
@@ -45,25 +45,25 @@ func (s *Session) runForm(p Machine, form string, values []string) (Output, erro
 }
 
 // runInGuest runs the command lxc-NOUN-VERB or qemu-NOUN-VERB, unless the guest cannot run it.
-func (s *Session) runInGuest(e *Entry, p *Place, noun, verb string, values ...string) (Output, error) {
+func runInGuest(s *Session, e *Entry, p *Place, noun, verb string, values ...string) (Output, error) {
 	place := MachineAt(e, p)
 	switch _, reason := p.Unreadable(); {
-	case p.Type == "lxc" && s.ContainerFrozen(e, p.VMID):
+	case p.Type == "lxc" && IsFrozen(s, e, p.VMID):
 		return Output{}, NotInspectable(p.Subject(), containerFrozen)
 	case p.Type == "lxc":
-		return s.runOnce(place, noun+"-"+verb, values)
+		return runOnce(s, place, noun+"-"+verb, values)
 	case reason != "":
 		return Output{}, NotInspectable(p.Subject(), reason)
 	case p.RunsWindows():
 		return Output{}, NotInspectable(p.Subject(), windowsOS)
 	}
 	// The runtime search has already shown whether guest-exec works.
-	if _, err := s.Runtimes(place); AgentTroubleOf(err) != parse.NoTrouble {
-		return Output{}, s.agentLimit(e, p, err)
+	if _, err := ReadRuntimes(s, place); AgentTroubleOf(err) != parse.NoTrouble {
+		return Output{}, classifyAgentError(s, e, p, err)
 	}
-	out, err := s.runOnce(place, noun+"-"+verb, values)
+	out, err := runOnce(s, place, noun+"-"+verb, values)
 	if err != nil {
-		return out, s.agentLimit(e, p, err)
+		return out, classifyAgentError(s, e, p, err)
 	}
 	return out, nil
 }

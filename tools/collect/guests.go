@@ -10,9 +10,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// OfflineNodes says that the answer lacks what only an offline node knows; only
+// MissOfflineNodes says that the answer lacks what only an offline node knows; only
 // is "" or the one node that counts.
-func (s *Session) OfflineNodes(c *Cluster, only string) {
+func MissOfflineNodes(s *Session, c *Cluster, only string) {
 	if !model.Quorate(c.State) {
 		e := Errorf(show.HostUnreachable, "cluster %s has no quorum on %s: the state of the other nodes is unknown", show.ID(c.Name), c.State.Members.Node)
 		s.Miss(c.State.Members.Node, e.WithCause(show.CauseNoQuorum).WithHint("bring the other nodes back online; cluster_health shows the votes"))
@@ -24,10 +24,10 @@ func (s *Session) OfflineNodes(c *Cluster, only string) {
 	}
 }
 
-// ConfigOf reads one guest's configuration, unless the inventory has it.
-func (s *Session) ConfigOf(p *Place) (*parse.GuestConfig, error) {
+// ReadConfig reads one guest's configuration, unless the inventory has it.
+func ReadConfig(s *Session, p *Place) (*parse.GuestConfig, error) {
 	if p.Config != nil {
-		s.BadLines(p.Config)
+		MissBadLines(s, p.Config)
 		return p.Config, nil
 	}
 	out, err := s.Ask(s.Ctx, p.In.Server, p.Type+"-config", p.Node, fmt.Sprint(p.VMID))
@@ -42,19 +42,19 @@ func (s *Session) ConfigOf(p *Place) (*parse.GuestConfig, error) {
 	if len(bytes.TrimSpace(out)) == 0 || !rooted {
 		s.Miss(p.Node, Errorf(show.Internal, "the configuration of %s is incomplete", p.Who()))
 	}
-	s.BadLines(&cfg)
+	MissBadLines(s, &cfg)
 	p.Config = &cfg
 	return &cfg, nil
 }
 
-func (s *Session) BadLines(c *parse.GuestConfig) {
+func MissBadLines(s *Session, c *parse.GuestConfig) {
 	if c.BadLines > 0 {
 		s.Miss(c.Node, Errorf(show.Internal, "configuration of %s: %s could not be parsed", show.Guest(c.Kind, c.VMID, c.Current.Name), show.Many(c.BadLines, "line")))
 	}
 }
 
-// OldFiles says that a member without quorum may have files of yesterday.
-func (s *Session) OldFiles(c *Cluster) {
+// MissOldFiles says that a member without quorum may have files of yesterday.
+func MissOldFiles(s *Session, c *Cluster) {
 	if node := c.State.Members.Node; !model.Quorate(c.State) {
 		const old = "cluster %s has no quorum on %s: its configuration files may be out of date"
 		s.Miss(node, Errorf(show.HostUnreachable, old, show.ID(c.Name), node).WithCause(show.CauseNoQuorum))
@@ -63,11 +63,11 @@ func (s *Session) OldFiles(c *Cluster) {
 
 // PlacesOf are a cluster's guests whose configurations were sent, by VMID; the inventory
 // says which were not.
-func (s *Session) PlacesOf(inv *Inventory, c *Cluster) []*Place {
-	s.OldFiles(c)
+func PlacesOf(s *Session, inv *Inventory, c *Cluster) []*Place {
+	MissOldFiles(s, c)
 	out := show.Only(inv.Places(c), func(p *Place) bool { return p.Config != nil })
 	for _, p := range out {
-		s.BadLines(p.Config)
+		MissBadLines(s, p.Config)
 	}
 	return out
 }

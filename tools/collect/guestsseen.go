@@ -21,7 +21,7 @@ type SeenGuest struct {
 }
 
 // guestsFile is "" if no history is kept, and for a recording.
-func (s *Session) guestsFile(c *Cluster) string {
+func guestsFile(s *Session, c *Cluster) string {
 	if s.History == "" || s.Source != "" {
 		return ""
 	}
@@ -29,19 +29,19 @@ func (s *Session) guestsFile(c *Cluster) string {
 	return filepath.Join(s.History, fmt.Sprintf("guests-%x.json", hash[:6]))
 }
 
-func (s *Session) seenGuests(c *Cluster) (seen []SeenGuest) {
-	if statefile.ReadJSON(s.guestsFile(c), statefile.LargestCache, &seen) != nil {
+func loadSeenGuests(s *Session, c *Cluster) (seen []SeenGuest) {
+	if statefile.ReadJSON(guestsFile(s, c), statefile.LargestCache, &seen) != nil {
 		return nil
 	}
 	return seen
 }
 
-// GoneGuests returns the guests that earlier calls have seen in a cluster, and whose VMIDs it lacks now.
-func (s *Session) GoneGuests(c *Cluster) []SeenGuest {
-	return show.Each(s.goneAmong(s.seenGuests(c), c), show.Cleaned)
+// LoadGoneGuests returns the guests that earlier calls have seen in a cluster, and whose VMIDs it lacks now.
+func LoadGoneGuests(s *Session, c *Cluster) []SeenGuest {
+	return show.Each(goneAmong(s, loadSeenGuests(s, c), c), show.Cleaned)
 }
 
-func (s *Session) goneAmong(seen []SeenGuest, c *Cluster) []SeenGuest {
+func goneAmong(s *Session, seen []SeenGuest, c *Cluster) []SeenGuest {
 	exists := map[int]bool{}
 	for _, g := range c.State.Guests {
 		exists[g.VMID] = true
@@ -52,8 +52,8 @@ func (s *Session) goneAmong(seen []SeenGuest, c *Cluster) []SeenGuest {
 
 // rememberGuests stores a cluster's guests, followed by those that are gone. It ignores errors, because the file
 // is only a cache.
-func (s *Session) rememberGuests(c *Cluster) {
-	file := s.guestsFile(c)
+func rememberGuests(s *Session, c *Cluster) {
+	file := guestsFile(s, c)
 	if file == "" {
 		return
 	}
@@ -61,8 +61,8 @@ func (s *Session) rememberGuests(c *Cluster) {
 	for _, g := range c.State.Guests {
 		seen = append(seen, SeenGuest{g.VMID, g.Type, c.State.RRD.Guests[g.VMID].Name, s.Begun.UTC().Truncate(time.Second)})
 	}
-	earlier := s.seenGuests(c)
-	seen = append(seen, s.goneAmong(earlier, c)...)
+	earlier := loadSeenGuests(s, c)
+	seen = append(seen, goneAmong(s, earlier, c)...)
 	isSame := func(a, b SeenGuest) bool {
 		return a.VMID == b.VMID && a.Name == b.Name && a.LastSeen.Sub(b.LastSeen).Abs() < seenPrecision
 	}

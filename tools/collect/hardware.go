@@ -10,8 +10,8 @@ import (
 
 var passiveGPUKernel = regexp.MustCompile(allowlist.PassiveGPUKernels)
 
-// Sensors reads a node's mainboard and GPU sensors without waking a device.
-func (s *Session) Sensors(e *Entry) []parse.Sensor {
+// ReadSensors reads a node's mainboard and GPU sensors without waking a device.
+func ReadSensors(s *Session, e *Entry) []parse.Sensor {
 	var board, gpus []parse.Sensor
 	Together(
 		func() { board = Told(s, e, "board-sensors", parse.BoardSensors, s.Tolerate).Value },
@@ -26,8 +26,8 @@ func (s *Session) Sensors(e *Entry) []parse.Sensor {
 	return slices.Concat(gpus, board)
 }
 
-// DiskSerials reads the serial numbers of a host's disks from udev. They decide no verdict, so a
+// ReadDiskSerials reads the serial numbers of a host's disks from udev. They decide no verdict, so a
 // failure leaves the result complete.
-func (s *Session) DiskSerials(e *Entry) []parse.DiskSerial {
+func ReadDiskSerials(s *Session, e *Entry) []parse.DiskSerial {
 	return Told(s, e, "disk-serials", parse.DiskSerials, s.Note).Value
 }

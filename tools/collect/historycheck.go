@@ -12,7 +12,7 @@ import (
 )
 
 // CheckStackHistory says why the stacks that calls see are not remembered. It is nil if no history is kept yet.
-func (s *Session) CheckStackHistory() error {
+func CheckStackHistory(s *Session) error {
 	if s.History == "" || s.Source != "" {
 		return nil
 	}

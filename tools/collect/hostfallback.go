@@ -10,37 +10,37 @@ import (
 // This file keeps readable what only a guest's entry in docker_hosts can show, as behind that host's
 // gate, with allow = "node", or while the guest's node does not answer.
 
-// FallbackHost returns a guest's entry in docker_hosts if the guest must be read with the commands of a
+// FindFallbackHost returns a guest's entry in docker_hosts if the guest must be read with the commands of a
 // Docker host, or else nil. guest may be nil.
-func (s *Session) FallbackHost(guest *Place) *Entry {
-	if !s.mayFallBackToHost(guest) {
+func FindFallbackHost(s *Session, guest *Place) *Entry {
+	if !mayFallBackToHost(s, guest) {
 		return nil
 	}
 	host, quiet := guest.mergedHosts()[0], s.Isolated()
 	isExcluded := !s.permits(surveyCommand)
-	isOnlyWay := isExcluded || guest.Type == "lxc" && host.evidence == guestUnread || host.evidence == noAgent && !s.hasRootRoute(guest)
+	isOnlyWay := isExcluded || guest.Type == "lxc" && host.evidence == guestUnread || host.evidence == noAgent && !hasRootRoute(s, guest)
 	if isOnlyWay && !model.Offline(guest.In.State, guest.Node) {
 		return host.Entry
 	}
-	if _, err := quiet.guestRuntimes(guest); err == nil {
+	if _, err := readGuestRuntimes(quiet, guest); err == nil {
 		return nil
 	}
-	if _, err := quiet.Runtimes(MachineAt(host.Entry, nil)); err != nil {
+	if _, err := ReadRuntimes(quiet, MachineAt(host.Entry, nil)); err != nil {
 		return nil // the guest's own error says more
 	}
 	return host.Entry
 }
 
 // mayFallBackToHost sends nothing. Alerts wait for a lock to end, as for any VM.
-func (s *Session) mayFallBackToHost(guest *Place) bool {
+func mayFallBackToHost(s *Session, guest *Place) bool {
 	if len(guest.mergedHosts()) == 0 || guest.Status != model.Running && guest.Status != model.Unknown {
 		return false
 	}
 	status, _ := AgentAllowed(guest.Config)
-	return guest.Type == "lxc" || status != model.PlaceLocked || !s.raisesAlerts()
+	return guest.Type == "lxc" || status != model.PlaceLocked || !raisesAlerts(s)
 }
 
-func (s *Session) hasRootRoute(guest *Place) bool {
+func hasRootRoute(s *Session, guest *Place) bool {
 	if guest.route() == nil {
 		return false
 	}
@@ -55,9 +55,9 @@ func (s *Session) hasRootRoute(guest *Place) bool {
 	return err == nil && (host.Target.User == "root" || host.Become == allowlist.Sudo)
 }
 
-// WithFallback returns the place itself, or its [Session.FallbackHost] under the guest's name.
-func (s *Session) WithFallback(p *DockerPlace) *DockerPlace {
-	e := s.FallbackHost(p.Guest)
+// WithFallback returns the place itself, or its [FindFallbackHost] under the guest's name.
+func WithFallback(s *Session, p *DockerPlace) *DockerPlace {
+	e := FindFallbackHost(s, p.Guest)
 	if e == nil {
 		return p
 	}
@@ -68,15 +68,15 @@ func (s *Session) WithFallback(p *DockerPlace) *DockerPlace {
 	return host
 }
 
-// askAsHost is askPlace for a guest that is read as host.
-func (s *Session) askAsHost(p, host *DockerPlace) (second []*DockerPlace) {
+// readAsHost is readPlace for a guest that is read as host.
+func readAsHost(s *Session, p, host *DockerPlace) (second []*DockerPlace) {
 	_ = p.mayAsk() // sets the entry of its node, if that answers
 	asGuest := func(answer *DockerPlace) *DockerPlace {
 		guest := *answer
 		guest.Guest, guest.Entry, guest.Config, guest.Place.Type, guest.fallback = p.Guest, p.Entry, p.Config, p.Place.Type, host
 		return &guest
 	}
-	for _, podman := range s.askPlace(host) {
+	for _, podman := range readPlace(s, host) {
 		second = append(second, asGuest(podman))
 	}
 	*p = *asGuest(host)

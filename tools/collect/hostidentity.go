@@ -13,10 +13,10 @@ import (
 // This file decides which guest an entry of docker_hosts is, if any, and remembers that.
 
 // updateIdentity asks a host that is new, or whose guest is gone. With renews, it also checks an old answer.
-func (s *Session) updateIdentity(inv *Inventory, e *Entry, renews bool) {
+func updateIdentity(s *Session, inv *Inventory, e *Entry, renews bool) {
 	var last hostIdentity
 	patience := s.Profile.Deadline / 4
-	if known := s.knownIdentity(e); known != nil {
+	if known := knownIdentity(s, e); known != nil {
 		patience = min(patience, identityPatience)
 		switch guest, isGone := known.guestIn(inv); {
 		case isGone:
@@ -26,15 +26,15 @@ func (s *Session) updateIdentity(inv *Inventory, e *Entry, renews bool) {
 			last = *known
 		}
 	}
-	next := s.identifyHost(inv, e, last, patience)
+	next := identifyHost(s, inv, e, last, patience)
 	if s.Ctx.Err() == nil {
-		s.storeIdentity(e, next)
+		storeIdentity(s, e, next)
 	}
 }
 
 // identifyHost looks for the one running guest that has the host's MAC address and no other containers.
 // The last answer stands unless something contradicts it.
-func (s *Session) identifyHost(inv *Inventory, e *Entry, last hostIdentity, patience time.Duration) hostIdentity {
+func identifyHost(s *Session, inv *Inventory, e *Entry, last hostIdentity, patience time.Duration) hostIdentity {
 	ctx, cancel := context.WithTimeout(s.Ctx, patience)
 	defer cancel()
 	heard, err := Anew(ctx, s, e, identityCommand, parseIdentity, nil)
@@ -55,7 +55,7 @@ func (s *Session) identifyHost(inv *Inventory, e *Entry, last hostIdentity, pati
 	}
 	var matches []hostIdentity
 	for _, p := range running {
-		switch evidence := s.compareContainers(e, p); {
+		switch evidence := compareContainers(s, e, p); {
 		case evidence == hostUnread && isKnown(p):
 			return last
 		case evidence != hostUnread && evidence != otherContainers:
@@ -80,14 +80,14 @@ func isUnanswered(err error) bool {
 
 func mayRun(p *Place) bool { return p.Status != model.Stopped && !p.Template }
 
-func (s *Session) compareContainers(e *Entry, p *Place) comparison {
+func compareContainers(s *Session, e *Entry, p *Place) comparison {
 	host, guest := NewDockerHost(e), NewDockerPlace(p)
 	var onHost, inGuest [][]containerRun
-	Together(func() { onHost = s.containerRuns(host) }, func() { inGuest = s.containerRuns(guest) })
+	Together(func() { onHost = readContainerRuns(s, host) }, func() { inGuest = readContainerRuns(s, guest) })
 	// The host's login may have a rootless runtime of its own, which a merge would hide.
 	isForeign := func(runs []containerRun) bool { return !overlaps(runs, slices.Concat(inGuest...)) }
-	switch _, err := s.guestRuntimes(p); {
-	case err != nil && s.lacksAgent(guest, err):
+	switch _, err := readGuestRuntimes(s, p); {
+	case err != nil && lacksAgent(s, guest, err):
 		return noAgent
 	case err != nil, guest.Err != nil && inGuest == nil:
 		return guestUnread
@@ -101,7 +101,7 @@ func (s *Session) compareContainers(e *Entry, p *Place) comparison {
 	return sameContainers
 }
 
-func (s *Session) lacksAgent(p *DockerPlace, err error) bool {
+func lacksAgent(s *Session, p *DockerPlace, err error) bool {
 	status, _ := AgentAllowed(p.Guest.Config)
 	return p.Guest.Type == "qemu" && (status == model.PlaceAgentOff || p.Guest.Routes(s).IsUselessAgent(p.Entry, AgentTroubleOf(err)))
 }
@@ -109,10 +109,10 @@ func (s *Session) lacksAgent(p *DockerPlace, err error) bool {
 // A containerRun tells a container from its copy in a cloned guest, which has the same ID.
 type containerRun struct{ id, startedAt string }
 
-// containerRuns returns the running containers of each runtime that has any.
-func (s *Session) containerRuns(p *DockerPlace) (byRuntime [][]containerRun) {
+// readContainerRuns returns the running containers of each runtime that has any.
+func readContainerRuns(s *Session, p *DockerPlace) (byRuntime [][]containerRun) {
 	p.Brief, p.OnlyRoot = true, true // a user's daemon could claim any container
-	for _, runtime := range s.AskDocker([]*DockerPlace{p}) {
+	for _, runtime := range ReadContainers(s, []*DockerPlace{p}) {
 		var runs []containerRun
 		for _, c := range runtime.Containers {
 			if c.State == parse.StateRunning && c.StartedAt != "" {
@@ -131,11 +131,11 @@ func overlaps[T comparable](a, b []T) bool {
 }
 
 // identifyHosts finds out which guests the entries of docker_hosts are. That needs the guests' configurations.
-func (s *Session) identifyHosts(inv *Inventory, n Need) {
+func identifyHosts(s *Session, inv *Inventory, n Need) {
 	if n&NeedConfigs == 0 || slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return !c.Has(NeedConfigs) }) {
 		return
 	}
-	Parallel(s.possibleGuests(), func(_ int, e *Entry) {
-		s.ForCheck().Isolated().updateIdentity(inv, e, n&NeedContainers == NeedContainers)
+	Parallel(possibleGuests(s), func(_ int, e *Entry) {
+		updateIdentity(s.ForCheck().Isolated(), inv, e, n&NeedContainers == NeedContainers)
 	})
 }

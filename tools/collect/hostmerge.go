@@ -23,14 +23,14 @@ type mergedHost struct {
 }
 
 // possibleGuests returns the entries of docker_hosts that are not nodes.
-func (s *Session) possibleGuests() []*Entry {
+func possibleGuests(s *Session) []*Entry {
 	return show.Only(s.Dockers, func(e *Entry) bool { return !hasDestination(s.Nodes, e) })
 }
 
 // mergeHosts completes an inventory with the hosts whose identity is known. It sends nothing.
-func (s *Session) mergeHosts(inv *Inventory) {
-	for _, e := range s.possibleGuests() {
-		id := s.knownIdentity(e)
+func mergeHosts(s *Session, inv *Inventory) {
+	for _, e := range possibleGuests(s) {
+		id := knownIdentity(s, e)
 		guest, _ := id.guestIn(inv)
 		if guest == nil {
 			continue
@@ -83,12 +83,12 @@ func (inv *Inventory) mergedGuest(matches func(*Entry) bool) *Place {
 
 // DockerHosts returns the entries of docker_hosts that are not guests of the last inventory. A guest
 // whose cluster has not answered can thus be read as a host, except for alerts, which keep one name for it.
-func (s *Session) DockerHosts() []*Entry {
+func DockerHosts(s *Session) []*Entry {
 	return show.Only(s.Dockers, func(e *Entry) bool {
-		if s.raisesAlerts() && len(s.Nodes) > 0 && s.knownIdentity(e).isGuest() {
+		if raisesAlerts(s) && len(s.Nodes) > 0 && knownIdentity(s, e).isGuest() {
 			return false
 		}
-		return s.Last().guestAt(e) == nil
+		return LastInventory(s).guestAt(e) == nil
 	})
 }
 
@@ -97,7 +97,7 @@ func (inv *Inventory) guestAt(e *Entry) *Place {
 	return inv.mergedGuest(func(h *Entry) bool { return h == e })
 }
 
-func (s *Session) raisesAlerts() bool { return s.Grades().IsTraced() || s.IsMonitor() }
+func raisesAlerts(s *Session) bool { return s.Grades().IsTraced() || s.IsMonitor() }
 
 // IsDockerHost reports whether the guest is an entry of docker_hosts.
 func (p *Place) IsDockerHost() bool { return len(p.mergedHosts()) > 0 }

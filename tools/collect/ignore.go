@@ -30,8 +30,8 @@ func (inv *Inventory) GuestsSelected(selector userinput.FindingSelector) []*Plac
 
 // IgnoresForGuest reports whether the profile ignores a code for the guest that a subject belongs
 // to, by the guest's name, VMID or tag. That includes the guest's Compose stacks.
-func (s *Session) IgnoresForGuest(code, subject string) bool {
-	inv := s.Last()
+func IgnoresForGuest(s *Session, code, subject string) bool {
+	inv := LastInventory(s)
 	if inv == nil || len(s.Profile.Ignore) == 0 {
 		return false
 	}

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// InspectImages returns a line for each image that still exists in a place from [Session.AskDocker].
+// InspectImages returns a line for each image that still exists in a place from [ReadContainers].
 // It can return some lines together with an error.
-func (s *Session) InspectImages(p *DockerPlace, ids []string) (lines []byte, err error) {
+func InspectImages(s *Session, p *DockerPlace, ids []string) (lines []byte, err error) {
 	for batch := range slices.Chunk(ids, maxIDs) {
-		out, err := s.run(p, p.Place.Runtime, "image-inspect", batch...)
+		out, err := runProgram(s, p, p.Place.Runtime, "image-inspect", batch...)
 		if err != nil {
 			return lines, err
 		}

@@ -65,9 +65,9 @@ type Inventory struct {
 	formerNames places.Renames
 }
 
-// clusters asks every destination who it is, and one member of each cluster for
+// readClusters asks every destination who it is, and one member of each cluster for
 // the rest. A member that served last time is asked for all at once.
-func (s *Session) clusters(n Need) (*Inventory, error) {
+func readClusters(s *Session, n Need) (*Inventory, error) {
 	if len(s.Nodes) == 0 {
 		hint := `add nodes = ["HOST"] to the profile`
 		if len(s.BackupServers) > 0 {
@@ -76,15 +76,15 @@ func (s *Session) clusters(n Need) (*Inventory, error) {
 		return nil, Errorf(show.Config, "profile %s has no nodes", s.Profile.Name).WithHint("%s", hint)
 	}
 	if n&needsStates != 0 {
-		s.requestGuestProcesses()
+		requestGuestProcesses(s)
 	}
-	spoke, silent := s.introductions(n)
+	spoke, silent := meetAll(s, n)
 	inv := &Inventory{}
 	for _, m := range spoke {
 		inv.add(m)
 	}
-	s.adoptIsolated(inv)
-	failed := Each(inv.Clusters, func(c *Cluster) error { return s.serve(c, n) })
+	adoptIsolated(s, inv)
+	failed := Each(inv.Clusters, func(c *Cluster) error { return serve(s, c, n) })
 	for i, c := range inv.Clusters {
 		for _, m := range c.answered {
 			if failed[i] != nil { // nobody knows what the cluster holds
@@ -96,20 +96,20 @@ func (s *Session) clusters(n Need) (*Inventory, error) {
 	if len(inv.Clusters) == 0 {
 		return nil, noAnswer(silent)
 	}
-	s.others(inv, silent)
+	placeOthers(s, inv, silent)
 	inv.name()
 	inv.findFormerNames()
-	s.findRoutes(inv)
-	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
-	s.remember(inv)
+	findRoutes(s, inv)
+	Parallel(inv.Clusters, func(_ int, c *Cluster) { fillIn(s, c, n) })
+	rememberNames(s, inv)
 	s.SetDirectory(inv)
 	return inv, nil
 }
 
-// Home tells where a guest lives, as the last inventory of this call knows it;
+// FindHome tells where a guest lives, as the last inventory of this call knows it;
 // cluster is "" for the only one.
-func (s *Session) Home(cluster string, vmid int) (node, kind string) {
-	inv := s.Last()
+func FindHome(s *Session, cluster string, vmid int) (node, kind string) {
+	inv := LastInventory(s)
 	if inv == nil {
 		return "", ""
 	}
@@ -124,14 +124,14 @@ func (s *Session) Home(cluster string, vmid int) (node, kind string) {
 	return "", ""
 }
 
-// Last is the last inventory of this call, or nil.
-func (s *Session) Last() *Inventory {
+// LastInventory is the last inventory of this call, or nil.
+func LastInventory(s *Session) *Inventory {
 	inv, _ := s.Directory().(*Inventory)
 	return inv
 }
 
 // Recall makes the inventory of an earlier call the last one, for a call that reads none. inv may be nil.
-func (s *Session) Recall(inv *Inventory) {
+func Recall(s *Session, inv *Inventory) {
 	if inv != nil {
 		s.SetDirectory(inv)
 	}
@@ -139,7 +139,7 @@ func (s *Session) Recall(inv *Inventory) {
 
 // serve reads a cluster from the first member that can tell it. A quorate one
 // knows more than one that is cut off.
-func (s *Session) serve(c *Cluster, n Need) error {
+func serve(s *Session, c *Cluster, n Need) error {
 	first := slices.Clone(c.answered)
 	show.Sort(first, func(a, b *member) int {
 		return cmp.Or(model.BoolInt(!a.who.HasQuorum())-model.BoolInt(!b.who.HasQuorum()), model.BoolInt(a.state == nil)-model.BoolInt(b.state == nil))
@@ -148,7 +148,7 @@ func (s *Session) serve(c *Cluster, n Need) error {
 	for _, m := range first {
 		if m.state == nil {
 			var err error
-			if m.state, m.parts, err = s.everything(s.Ctx, m.Entry, n); err != nil {
+			if m.state, m.parts, err = readEverything(s.Ctx, s, m.Entry, n); err != nil {
 				failed = cmp.Or(failed, err)
 				continue
 			}
@@ -166,19 +166,19 @@ func (s *Session) serve(c *Cluster, n Need) error {
 	return failed
 }
 
-// everything reads a cluster's state and what is needed beside it, at once.
-func (s *Session) everything(ctx context.Context, e *Entry, n Need) (st *parse.State, p *Parts, err error) {
+// readEverything reads a cluster's state and what is needed beside it, at once.
+func readEverything(ctx context.Context, s *Session, e *Entry, n Need) (st *parse.State, p *Parts, err error) {
 	reads := []func(){func() { st, err = read(ctx, s, e, "state", parse.ParseState) }}
 	if n != 0 {
 		p = &Parts{}
-		reads = append(reads, func() { s.parts(e, n, p) })
+		reads = append(reads, func() { readParts(s, e, n, p) })
 	}
 	Together(reads...)
 	return st, p, err
 }
 
-// parts reads what the need asks for into p, at once.
-func (s *Session) parts(e *Entry, n Need, p *Parts) {
+// readParts reads what the need asks for into p, at once.
+func readParts(s *Session, e *Entry, n Need, p *Parts) {
 	if p.problems == nil {
 		p.problems = map[Need]error{}
 	}
@@ -219,9 +219,9 @@ func (s *Session) parts(e *Entry, n Need, p *Parts) {
 
 // fillIn fetches what is still missing of a cluster from the member that
 // serves it, or from another one when that fails.
-func (s *Session) fillIn(c *Cluster, n Need) {
+func fillIn(s *Session, c *Cluster, n Need) {
 	if c.problems == nil {
-		s.parts(c.Server, n, &c.Parts)
+		readParts(s, c.Server, n, &c.Parts)
 	}
 	c.rejectEmptyFiles(n)
 	for _, bad := range slices.Sorted(maps.Keys(c.problems)) {
@@ -231,7 +231,7 @@ func (s *Session) fillIn(c *Cluster, n Need) {
 			if lost != nil || e == c.Server || s.Ctx.Err() != nil {
 				continue
 			}
-			s.parts(e, bad, &c.Parts)
+			readParts(s, e, bad, &c.Parts)
 			if c.rejectEmptyFiles(bad); c.Has(bad) {
 				err = nil
 				break
@@ -242,20 +242,20 @@ func (s *Session) fillIn(c *Cluster, n Need) {
 		}
 	}
 	if n&NeedConfigs != 0 && c.Has(NeedConfigs) {
-		s.unconfigured(c)
+		missUnconfigured(s, c)
 	}
 	if n&NeedHA != 0 && c.Ha != nil {
-		s.departures(c)
+		readDepartures(s, c)
 	}
 	if n&NeedLive != 0 {
-		s.OtherNumbers(c)
+		ReadOtherNumbers(s, c)
 	}
 	if n&needsStates != 0 {
-		s.observeGuests(c)
-		s.rememberGuests(c)
+		observeGuests(s, c)
+		rememberGuests(s, c)
 	}
 	if n&NeedLive != 0 {
-		s.live(c, "")
+		readLiveStates(s, c, "")
 	}
 	c.index()
 }
@@ -279,9 +279,9 @@ func (c *Cluster) rejectEmptyFiles(n Need) {
 	}
 }
 
-// unconfigured says that guests have no configuration although they exist: then
+// missUnconfigured says that guests have no configuration although they exist: then
 // grep could not read their files.
-func (s *Session) unconfigured(c *Cluster) {
+func missUnconfigured(s *Session, c *Cluster) {
 	if missing := c.withoutConfig(); len(missing) > 0 {
 		s.Miss(c.Server.Name(), unreadConfigs(missing))
 	}
@@ -296,9 +296,9 @@ func unreadConfigs(guests []parse.GuestRef) *Error {
 		show.Many(len(guests), "guest"), show.Guest(guests[0].Type, guests[0].VMID, ""))
 }
 
-// departures finds out whether nodes that are off, and that a person put into maintenance,
+// readDepartures finds out whether nodes that are off, and that a person put into maintenance,
 // were shut down. The request may be an old one, and the node have crashed since.
-func (s *Session) departures(c *Cluster) {
+func readDepartures(s *Session, c *Cluster) {
 	away := slices.DeleteFunc(slices.Clone(c.State.Members.Nodes), func(m parse.Member) bool {
 		return m.ID == nil || !model.Quorate(c.State) || !model.Offline(c.State, m.Name) || !model.Maintenance(c.Ha, m.Name)
 	})

@@ -9,14 +9,14 @@ import (
 
 // adoptIsolated returns nodes that only look standalone to their cluster. pmxcfs learns the
 // member list from corosync, so it has none if corosync has not run since boot.
-func (s *Session) adoptIsolated(inv *Inventory) {
+func adoptIsolated(s *Session, inv *Inventory) {
 	all := slices.Clone(inv.Clusters)
 	inv.Clusters = slices.DeleteFunc(inv.Clusters, func(lone *Cluster) bool {
 		if !lone.Lone {
 			return false
 		}
 		m := lone.answered[0]
-		i := slices.IndexFunc(all, func(c *Cluster) bool { return s.isMissingFrom(c, m) })
+		i := slices.IndexFunc(all, func(c *Cluster) bool { return isMissingFrom(s, c, m) })
 		if i >= 0 {
 			all[i].members[m.who.Node] = append(all[i].members[m.who.Node], lone.answered...)
 		}
@@ -26,7 +26,7 @@ func (s *Session) adoptIsolated(inv *Inventory) {
 
 // isMissingFrom reports whether the cluster lists the node as offline, and the node's own
 // configuration names that cluster.
-func (s *Session) isMissingFrom(c *Cluster, m *member) bool {
+func isMissingFrom(s *Session, c *Cluster, m *member) bool {
 	peer := c.answered[0].who
 	listed := peer.Find(m.who.Node)
 	if c.Lone || listed == nil || model.ValueOr(listed.Online, true) {

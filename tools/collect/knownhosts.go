@@ -69,7 +69,7 @@ func identityOf(e *Entry) *atomic.Pointer[hostIdentity] {
 }
 
 // identityFile is "" for a recording, which must hold the evidence itself.
-func (s *Session) identityFile(e *Entry) string {
+func identityFile(s *Session, e *Entry) string {
 	if s.History == "" || s.Via != nil || s.Source != "" {
 		return ""
 	}
@@ -78,10 +78,10 @@ func (s *Session) identityFile(e *Entry) string {
 }
 
 // knownIdentity returns nil for a host that has never been asked.
-func (s *Session) knownIdentity(e *Entry) *hostIdentity {
+func knownIdentity(s *Session, e *Entry) *hostIdentity {
 	if identityOf(e).Load() == nil {
 		stored := new(hostIdentity)
-		if statefile.ReadJSON(s.identityFile(e), statefile.LargestCache, stored) == nil {
+		if statefile.ReadJSON(identityFile(s, e), statefile.LargestCache, stored) == nil {
 			identityOf(e).CompareAndSwap(nil, stored)
 		}
 	}
@@ -94,9 +94,9 @@ func (id *hostIdentity) permitsRoute(p *Place) bool {
 }
 
 // storeIdentity ignores errors, because the next process then asks again.
-func (s *Session) storeIdentity(e *Entry, id hostIdentity) {
+func storeIdentity(s *Session, e *Entry, id hostIdentity) {
 	identityOf(e).Store(&id)
-	if file := s.identityFile(e); file != "" && os.MkdirAll(s.History, 0o700) == nil {
+	if file := identityFile(s, e); file != "" && os.MkdirAll(s.History, 0o700) == nil {
 		_ = statefile.Replace(file, "", statefile.JSON(id))
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"pvelens/tools/show"
 )
 
-// Backups reads everything that the backups of a cluster are judged from, at once.
+// ReadBackups reads everything that the backups of a cluster are judged from, at once.
 // Without archives that is files only.
-func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *model.Backups {
-	s.OtherNumbers(c)
+func ReadBackups(s *Session, inv *Inventory, c *Cluster, archives bool) *model.Backups {
+	ReadOtherNumbers(s, c)
 	var stores []parse.StorageConfig
 	if archives && c.Has(NeedCluster) && c.Cluster != nil {
 		stores = show.Only(c.Cluster.Storages, model.TakesBackups)
@@ -26,13 +26,13 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *model.Back
 	Together(
 		func() {
 			defer done("backups")
-			v = s.backupJobs(inv, c)
+			v = readBackupJobs(s, inv, c)
 		},
 		func() {
 			sources = Each(stores, func(st parse.StorageConfig) []model.BackupSource {
 				defer done("backups")
-				return s.Listed(c, st, func(why *Error) {
-					if why.Cause == show.CauseNotInspectable || s.RestingStorages(inv, c)[st.ID] { // both are reported below
+				return ListContent(s, c, st, func(why *Error) {
+					if why.Cause == show.CauseNotInspectable || FindRestingStorages(s, inv, c)[st.ID] { // both are reported below
 						return
 					}
 					why.Message = "backup storage " + show.ID(st.ID) + " was not read: " + why.Message
@@ -40,13 +40,13 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *model.Back
 				})
 			})
 		},
-		func() { others = s.tenants(inv, c, stores) },
+		func() { others = findTenants(s, inv, c, stores) },
 	)
 	v.Asked = archives
 	v.Others = others
 	v.Sources = slices.Concat(sources...)
-	s.reportSkipped(&v)
-	v.Resting = s.RestingStorages(inv, c)
+	reportSkipped(s, &v)
+	v.Resting = FindRestingStorages(s, inv, c)
 	for _, st := range v.Storages {
 		if !archives || !v.Resting[st.ID] {
 			continue
@@ -56,16 +56,16 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *model.Back
 			v.Sources = append(v.Sources, model.BackupSource{Storage: st.ID, Shared: st.Shared, Reason: "disabled between backup runs"})
 		}
 	}
-	s.locateCopies(&v)
-	v.JobEdits = func() []parse.Request { return s.jobEdits(c) }
+	locateCopies(s, &v)
+	v.JobEdits = func() []parse.Request { return readJobEdits(s, c) }
 	return &v
 }
 
 type jobEditsKey struct{ cluster *Cluster }
 
-// jobEdits asks every node, because only the one that served a request logs it. A log that
+// readJobEdits asks every node, because only the one that served a request logs it. A log that
 // cannot be read has no edits.
-func (s *Session) jobEdits(c *Cluster) []parse.Request {
+func readJobEdits(s *Session, c *Cluster) []parse.Request {
 	edits, _ := Once(s, jobEditsKey{c}, func() ([]parse.Request, error) {
 		quiet := s.Isolated()
 		return slices.Concat(Each(c.Nodes(), func(node string) []parse.Request {
@@ -80,11 +80,13 @@ func (s *Session) jobEdits(c *Cluster) []parse.Request {
 	return edits
 }
 
-// tenants finds the profile's other clusters that may keep their archives in the
+// findTenants finds the profile's other clusters that may keep their archives in the
 // place of a cluster's storages, by storage.
-func (s *Session) tenants(inv *Inventory, c *Cluster, stores []parse.StorageConfig) map[string][]model.Tenant {
+func findTenants(s *Session, inv *Inventory, c *Cluster, stores []parse.StorageConfig) map[string][]model.Tenant {
 	// A place as the node sees it that answers for the cluster.
-	place := func(c *Cluster, st parse.StorageConfig) model.Place { return s.PlaceOf(c, st, c.State.Members.Node) }
+	place := func(c *Cluster, st parse.StorageConfig) model.Place {
+		return LocateStorage(s, c, st, c.State.Members.Node)
+	}
 	out := map[string][]model.Tenant{}
 	for _, other := range inv.Clusters {
 		if other == c || other.Cluster == nil {

@@ -11,11 +11,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// live fills in what .rrd does not tell: numbers in a form that is not known,
+// readLiveStates fills in what .rrd does not tell: numbers in a form that is not known,
 // and the guests' states of a node whose pvestatd says nothing. Where .rrd tells
 // everything it runs no command. only is "" or the one node that counts.
-func (s *Session) live(c *Cluster, only string) {
-	s.OtherNumbers(c)
+func readLiveStates(s *Session, c *Cluster, only string) {
+	ReadOtherNumbers(s, c)
 	nodes := c.Nodes()
 	for _, g := range c.State.Guests {
 		if !slices.Contains(nodes, g.Node) && (only == "" || only == g.Node) {
@@ -31,10 +31,10 @@ func (s *Session) live(c *Cluster, only string) {
 			return nil
 		}
 		states := map[int]string{}
-		if s.Unreported(c, node) == nil {
-			maps.Copy(states, s.correctSamples(c, node, judging))
+		if CheckReporting(s, c, node) == nil {
+			maps.Copy(states, correctSamples(s, c, node, judging))
 		}
-		maps.Copy(states, s.silent(c, node))
+		maps.Copy(states, readUnreportedStates(s, c, node))
 		return states
 	}) {
 		maps.Copy(c.live, states)
@@ -42,9 +42,9 @@ func (s *Session) live(c *Cluster, only string) {
 	c.dropStaleUsage()
 }
 
-// OtherNumbers asks pvesh for the resources when .rrd has key families that are
+// ReadOtherNumbers asks pvesh for the resources when .rrd has key families that are
 // not known and something is missing because of them.
-func (s *Session) OtherNumbers(c *Cluster) {
+func ReadOtherNumbers(s *Session, c *Cluster) {
 	rrd := &c.State.RRD
 	if c.filled || len(rrd.UnknownFamilies) == 0 || !c.lacks() {
 		return
@@ -87,11 +87,11 @@ func fillRRD(rrd *parse.RRD, r parse.RRD) {
 // round takes 10 s, with dead storages a minute.
 const SilentAfter = 90 * time.Second
 
-// Unreported says that a node's pvestatd is silent: there is no row of the node
+// CheckReporting says that a node's pvestatd is silent: there is no row of the node
 // in .rrd, or an old one; nil when it reports.
-func (s *Session) Unreported(c *Cluster, node string) *Error {
+func CheckReporting(s *Session, c *Cluster, node string) *Error {
 	row, ok := c.State.RRD.Nodes[node]
-	if empty := row.Time == nil && row.MemTotal == nil; ok && !empty && (row.Time == nil || !s.Older(c, node, *row.Time, SilentAfter)) {
+	if empty := row.Time == nil && row.MemTotal == nil; ok && !empty && (row.Time == nil || !IsOlder(s, c, node, *row.Time, SilentAfter)) {
 		return nil
 	}
 	err := staleStatus("pvestatd on %s is not reporting", node)
@@ -101,13 +101,13 @@ func (s *Session) Unreported(c *Cluster, node string) *Error {
 	return err.WithHint("on the node: systemctl status pvestatd; restart it if it hangs")
 }
 
-// Unmeasured says so of a node that is online, for answers that pvestatd's numbers are a
+// MissUnmeasured says so of a node that is online, for answers that pvestatd's numbers are a
 // part of, and returns why; "" when they are there. what is missing goes into the hint.
-func (s *Session) Unmeasured(at Site, what string) (why string) {
+func MissUnmeasured(s *Session, at Site, what string) (why string) {
 	if model.Offline(at.Cluster.State, at.Node) {
 		return ""
 	}
-	err := s.Unreported(at.Cluster, at.Node)
+	err := CheckReporting(s, at.Cluster, at.Node)
 	if err == nil {
 		return ""
 	}
@@ -115,12 +115,12 @@ func (s *Session) Unmeasured(at Site, what string) (why string) {
 	return err.Message
 }
 
-// silent returns the states of a node's guests that pvestatd does not report,
+// readUnreportedStates returns the states of a node's guests that pvestatd does not report,
 // from their processes or else the node's own lists: of all when it says nothing, else of those that it
 // leaves out. What they do not tell either is unknown, whatever it was before. nil
 // when none is missing.
-func (s *Session) silent(c *Cluster, node string) map[int]string {
-	why := s.Unreported(c, node)
+func readUnreportedStates(s *Session, c *Cluster, node string) map[int]string {
+	why := CheckReporting(s, c, node)
 	missing := c.Stateless(node, why != nil)
 	if len(missing) == 0 {
 		return nil
@@ -187,24 +187,24 @@ func (c *Cluster) Stateless(node string, all bool) []parse.GuestRef {
 	return out
 }
 
-// Older reports whether a time that a node wrote is further back than limit. If
+// IsOlder reports whether a time that a node wrote is further back than limit. If
 // this host's clock says so, the two clocks may differ: then the node's own
 // clock decides, and where that cannot be read the time counts as old.
-func (s *Session) Older(c *Cluster, node string, unix int64, limit time.Duration) bool {
+func IsOlder(s *Session, c *Cluster, node string, unix int64, limit time.Duration) bool {
 	if d := s.Begun.Sub(time.Unix(unix, 0)).Abs(); d <= limit {
 		return false
 	}
-	now, err := s.clockOf(c, node)
+	now, err := readClockOf(s, c, node)
 	return err != nil || now.Sub(time.Unix(unix, 0)).Abs() > limit
 }
 
-// clockOf reads a node's clock. Nodes that cannot be asked are measured by
+// readClockOf reads a node's clock. Nodes that cannot be asked are measured by
 // another one of their cluster.
-func (s *Session) clockOf(c *Cluster, node string) (time.Time, error) {
+func readClockOf(s *Session, c *Cluster, node string) (time.Time, error) {
 	e, err := c.At(node)
 	if err != nil {
 		e = c.Server
 	}
-	t, err := s.clock(e)
+	t, err := readClock(s, e)
 	return t.At, err
 }

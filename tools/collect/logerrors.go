@@ -9,11 +9,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// DockerLogErrors returns the known errors in the logs of Docker containers. It finds none if
+// ReadLogErrors returns the known errors in the logs of Docker containers. It finds none if
 // they use another log driver or data directory. If some logs cannot be read,
 // it returns the errors of the others too.
-func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
-	read := func(batch []string) ([]parse.LoggedError, error) { return s.dockerLogErrors(p, batch) }
+func ReadLogErrors(s *Session, p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+	read := func(batch []string) ([]parse.LoggedError, error) { return readBatchOfLogErrors(s, p, batch) }
 	for _, part := range inBatches(ids, maxIDs, read, spoiledOutput) {
 		found = append(found, part.value...)
 		err = cmp.Or(err, part.err)
@@ -21,7 +21,7 @@ func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.L
 	return found, err
 }
 
-func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+func readBatchOfLogErrors(s *Session, p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
 	p = cmp.Or(p.fallback, p)
 	search := show.Either(p.Guest == nil, "log-errors", "errors") // in a guest, grep is within the guest's memory limit
 	withoutGNU := needsGNU(p.Place.Subject(""), "the search of its containers' logs for known errors", "grep")
@@ -29,7 +29,7 @@ func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.L
 	if usesBusyBox(p.Entry, p.Guest) {
 		return nil, withoutGNU
 	}
-	out, err := s.run(p, "docker", search, ids...)
+	out, err := runProgram(s, p, "docker", search, ids...)
 	if err != nil {
 		return nil, err
 	}

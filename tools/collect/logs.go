@@ -43,7 +43,7 @@ type LogReply struct {
 	Health []byte
 }
 
-// Errors of [Session.ReadLog] that describe the machine rather than a fault.
+// Errors of [ReadLog] that describe the machine rather than a fault.
 var (
 	ErrNoJournal error = NotInspectable("", "it has no systemd journal")
 	ErrNoLogKept error = NotInspectable("", "its log driver keeps nothing that can be read")
@@ -51,38 +51,38 @@ var (
 
 // ReadLog runs a log command on a host, or in its guest if that is not nil. No error quotes what
 // the command printed.
-func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...string) (LogReply, error) {
-	if host := s.logHost(guest); host != nil {
-		return s.readLog(host, nil, command, values)
+func ReadLog(s *Session, e *Entry, guest *Place, command LogCommand, values ...string) (LogReply, error) {
+	if host := findLogHost(s, guest); host != nil {
+		return readLog(s, host, nil, command, values)
 	}
-	reply, err := s.readLog(e, guest, command, values)
-	if host := s.hostWithLogs(guest); host != nil && CauseOf(err) == show.CauseNotAllowed { // by the node's gate
-		return s.readLog(host, nil, command, values)
+	reply, err := readLog(s, e, guest, command, values)
+	if host := hostWithLogs(s, guest); host != nil && CauseOf(err) == show.CauseNotAllowed { // by the node's gate
+		return readLog(s, host, nil, command, values)
 	}
 	return reply, err
 }
 
-func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []string) (LogReply, error) {
-	if err := s.LogsAllowed(e, guest); err != nil {
+func readLog(s *Session, e *Entry, guest *Place, command LogCommand, values []string) (LogReply, error) {
+	if err := CheckLogAccess(s, e, guest); err != nil {
 		return LogReply{}, err
 	}
 	place := MachineAt(e, guest)
 	if guest != nil {
 		values = append([]string{place.Vmid()}, values...)
 	}
-	if err := s.prepareLogRead(place, command); err != nil {
+	if err := prepareLogRead(s, place, command); err != nil {
 		return LogReply{}, err
 	}
 	id := show.If(command != TaskLog && command != BackupServerTaskLog, place.Kind()+"-") + string(command)
 	read, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (logOutput, error) {
-		if out, isPart := s.takePart(e, id, values); isPart {
+		if out, isPart := takePart(s, e, id, values); isPart {
 			return logOutput{Output: out}, nil
 		}
 		if command == RootlessDockerLog {
-			return s.readRootlessLog(place, values)
+			return readRootlessLog(s, place, values)
 		}
 		if place.Kind() == "qemu" {
-			return s.readVMLog(place, command, id, values)
+			return readVMLog(s, place, command, id, values)
 		}
 		out, err := s.Exec(s.Ctx, e, id, values...)
 		return logOutput{Output: out}, err
@@ -104,41 +104,41 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 
 // prepareLogRead finds out whether a guest can run commands, which container runtimes run, and
 // what is mounted on demand.
-func (s *Session) prepareLogRead(p Machine, command LogCommand) error {
-	_, err := s.LogRuntimes(p.Entry, p.Guest)
+func prepareLogRead(s *Session, p Machine, command LogCommand) error {
+	_, err := ReadLogRuntimes(s, p.Entry, p.Guest)
 	switch {
 	case p.Guest == nil && (command == JournalLog || command == UnitJournalLog):
 		return nil
-	case p.Kind() == "lxc" && s.ContainerFrozen(p.Entry, p.Guest.VMID):
+	case p.Kind() == "lxc" && IsFrozen(s, p.Entry, p.Guest.VMID):
 		return NotInspectable(p.Guest.Subject(), containerFrozen)
 	case p.Kind() == "lxc" && command == LogFiles:
-		return s.lookInto(p)
+		return lookInto(s, p)
 	}
 	return err
 }
 
-// LogRuntimes returns the container runtimes whose logs can be read on a host or in its guest.
+// ReadLogRuntimes returns the container runtimes whose logs can be read on a host or in its guest.
 // A node has none.
-func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
-	if host := s.FallbackHost(guest); host != nil {
+func ReadLogRuntimes(s *Session, e *Entry, guest *Place) (parse.Runtimes, error) {
+	if host := FindFallbackHost(s, guest); host != nil {
 		e, guest = host, nil
 	}
 	switch {
 	case guest == nil && e.Role != allowlist.Docker:
 		return parse.Runtimes{}, nil
 	case guest == nil:
-		return s.Runtimes(MachineAt(e, nil))
+		return ReadRuntimes(s, MachineAt(e, nil))
 	case guest.Type == "lxc":
-		return s.Runtimes(MachineAt(e, guest))
+		return ReadRuntimes(s, MachineAt(e, guest))
 	case guest.RunsWindows():
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), windowsOS)
 	}
 	if _, reason := guest.Unreadable(); reason != "" {
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), reason)
 	}
-	runtimes, err := s.Runtimes(MachineAt(e, guest))
+	runtimes, err := ReadRuntimes(s, MachineAt(e, guest))
 	if AgentTroubleOf(err) != parse.NoTrouble {
-		err = s.agentLimit(e, guest, err)
+		err = classifyAgentError(s, e, guest, err)
 	}
 	return runtimes, err
 }

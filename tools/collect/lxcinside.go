@@ -12,13 +12,13 @@ import (
 	"pvelens/transport"
 )
 
-// ContainerFilesystems runs df in an LXC container.
-func (s *Session) ContainerFilesystems(e *Entry, p *Place) ([]parse.GuestFilesystem, error) {
-	if s.ContainerFrozen(e, p.VMID) {
+// ReadContainerFilesystems runs df in an LXC container.
+func ReadContainerFilesystems(s *Session, e *Entry, p *Place) ([]parse.GuestFilesystem, error) {
+	if IsFrozen(s, e, p.VMID) {
 		return nil, NotInspectable(p.Subject(), containerFrozen)
 	}
 	var filesystems []parse.GuestFilesystem
-	err := s.lookInto(MachineAt(e, p))
+	err := lookInto(s, MachineAt(e, p))
 	if err == nil {
 		filesystems, err = Hear(s, e, "lxc-df", parse.DiskFree, fmt.Sprint(p.VMID))
 	}
@@ -39,9 +39,9 @@ func batchContaining(pids []string, pid string) []string {
 	return pids[start:min(start+maxInits, len(pids))]
 }
 
-// containerInits returns the PID of a running container's init process, and the batch of init
+// findInits returns the PID of a running container's init process, and the batch of init
 // PIDs in which the node-wide commands read it.
-func (s *Session) containerInits(e *Entry, vmid int) (pid string, batch []string, err error) {
+func findInits(s *Session, e *Entry, vmid int) (pid string, batch []string, err error) {
 	processes, err := Hear(s, e, "lxc-services", parse.LXCServices)
 	if err = cmp.Or(err, s.Omitted(e, "lxc-services", vmid)); err != nil {
 		return "", nil, err
@@ -58,10 +58,10 @@ func (s *Session) containerInits(e *Entry, vmid int) (pid string, batch []string
 	return pid, batchContaining(pids, pid), nil
 }
 
-// containerSystems runs a command over all running containers of a node, and returns the
+// readSystems runs a command over all running containers of a node, and returns the
 // result together with one container's init PID.
-func (s *Session) containerSystems(e *Entry, command string, vmid int) (all parse.GuestSystems, pid string, err error) {
-	pid, batch, err := s.containerInits(e, vmid)
+func readSystems(s *Session, e *Entry, command string, vmid int) (all parse.GuestSystems, pid string, err error) {
+	pid, batch, err := findInits(s, e, vmid)
 	if err != nil {
 		return all, "", err
 	}
@@ -69,25 +69,25 @@ func (s *Session) containerSystems(e *Entry, command string, vmid int) (all pars
 	return all, pid, err
 }
 
-// ContainerMounts returns the disk and network mounts of a running LXC container, read from
+// ReadContainerMounts returns the disk and network mounts of a running LXC container, read from
 // its node without entering it.
-func (s *Session) ContainerMounts(e *Entry, vmid int) ([]parse.SystemMount, error) {
-	all, pid, err := s.containerSystems(e, "lxc-mount-tables", vmid)
+func ReadContainerMounts(s *Session, e *Entry, vmid int) ([]parse.SystemMount, error) {
+	all, pid, err := readSystems(s, e, "lxc-mount-tables", vmid)
 	if err == nil && all.ByInit[pid].Mounts == nil {
 		err = Errorf(show.Internal, "the mount table of CT %d could not be read", vmid)
 	}
 	return all.ByInit[pid].Mounts, err
 }
 
-// ContainerFrozen reports whether an LXC container is known to be frozen. A command that
+// IsFrozen reports whether an LXC container is known to be frozen. A command that
 // entered it would hang.
-func (s *Session) ContainerFrozen(e *Entry, vmid int) bool {
-	all, _, _ := s.containerSystems(e, "lxc-mount-tables", vmid)
+func IsFrozen(s *Session, e *Entry, vmid int) bool {
+	all, _, _ := readSystems(s, e, "lxc-mount-tables", vmid)
 	return all.Frozen[vmid]
 }
 
-func (s *Session) containerFiles(e *Entry, p *Place) (parse.GuestSystem, error) {
-	all, pid, err := s.containerSystems(e, "lxc-system-files", p.VMID)
+func readSystemFiles(s *Session, e *Entry, p *Place) (parse.GuestSystem, error) {
+	all, pid, err := readSystems(s, e, "lxc-system-files", p.VMID)
 	system, found := all.ByInit[pid]
 	if err == nil && !found {
 		err = NotInspectable(p.Subject(), "it has no readable fstab or OS release file")
@@ -95,10 +95,10 @@ func (s *Session) containerFiles(e *Entry, p *Place) (parse.GuestSystem, error) 
 	return system, err
 }
 
-// ContainerUnitLinks returns the enabled and active services of a running LXC container, read
+// ReadUnitLinks returns the enabled and active services of a running LXC container, read
 // from its node without entering it.
-func (s *Session) ContainerUnitLinks(e *Entry, vmid int) (parse.UnitLinks, error) {
-	pid, batch, err := s.containerInits(e, vmid)
+func ReadUnitLinks(s *Session, e *Entry, vmid int) (parse.UnitLinks, error) {
+	pid, batch, err := findInits(s, e, vmid)
 	if err != nil {
 		return parse.UnitLinks{}, err
 	}
@@ -106,10 +106,10 @@ func (s *Session) ContainerUnitLinks(e *Entry, vmid int) (parse.UnitLinks, error
 	return all[pid], err
 }
 
-// DiskFree is what df says inside a container of Proxmox that mounts nothing on demand:
+// ReadDiskFree is what df says inside a container of Proxmox that mounts nothing on demand:
 // that of BusyBox would mount it.
-func (s *Session) DiskFree(e *Entry, p *Place) Heard[[]parse.GuestFilesystem] {
-	filesystems, err := s.ContainerFilesystems(e, p)
+func ReadDiskFree(s *Session, e *Entry, p *Place) Heard[[]parse.GuestFilesystem] {
+	filesystems, err := ReadContainerFilesystems(s, e, p)
 	if err != nil {
 		s.Miss(e.Name(), err)
 		return Heard[[]parse.GuestFilesystem]{Why: AsError(err).Message, Cause: CauseOf(err)}
@@ -119,8 +119,8 @@ func (s *Session) DiskFree(e *Entry, p *Place) Heard[[]parse.GuestFilesystem] {
 
 // lookInto sees what a container of Proxmox mounts on demand: its first process shows
 // that to the node.
-func (s *Session) lookInto(p Machine) error {
-	seen, err := s.lxcRuntimes(p)
+func lookInto(s *Session, p Machine) error {
+	seen, err := readLXCRuntimes(s, p)
 	switch {
 	case err != nil:
 		return err
@@ -131,8 +131,8 @@ func (s *Session) lookInto(p Machine) error {
 	return err
 }
 
-// lxcRuntimes enters no container: one look at a node's processes shows all of them.
-func (s *Session) lxcRuntimes(p Machine) (parse.Runtimes, error) {
+// readLXCRuntimes enters no container: one look at a node's processes shows all of them.
+func readLXCRuntimes(s *Session, p Machine) (parse.Runtimes, error) {
 	all, err := Hear(s, p.Entry, "lxc-services", parse.LXCServices)
 	if err == nil {
 		err = s.Omitted(p.Entry, "lxc-services", p.Guest.VMID)

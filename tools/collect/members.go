@@ -38,10 +38,10 @@ type member struct {
 // this much later; then one of them serves.
 const headStart = time.Second
 
-// introductions asks every destination who it is. Waiting ends when each one has
+// meetAll asks every destination who it is. Waiting ends when each one has
 // answered, failed, or is known to belong to a quorate cluster that answered.
 // Both lists have the order of the profile.
-func (s *Session) introductions(n Need) (spoke, silent []*member) {
+func meetAll(s *Session, n Need) (spoke, silent []*member) {
 	all, answers := make([]*member, len(s.Nodes)), make(chan *member, len(s.Nodes))
 	waiting := map[*member]bool{} // true: known to be of a cluster that answered
 	// Before anybody has served, the first may: the state then comes with the names.
@@ -58,10 +58,10 @@ func (s *Session) introductions(n Need) (spoke, silent []*member) {
 				close(m.said)
 				answers <- m
 			}()
-			s.meet(m, n)
+			meetMember(s, m, n)
 		}()
 	}
-	s.metMembers().Store(&all)
+	metMembers(s).Store(&all)
 	answered, patient := map[*member]bool{}, true
 	// A recording must not depend on which node answers first, so all of them get the head start.
 	reproducible := s.Source != "" || s.Via != nil
@@ -101,21 +101,21 @@ func (s *Session) introductions(n Need) (spoke, silent []*member) {
 	return spoke, silent
 }
 
-// meet asks a destination who it is, or for everything. The work goes on when
+// meetMember asks a destination who it is, or for everything. The work goes on when
 // nobody waits any more, so that the next call knows it.
-func (s *Session) meet(m *member, n Need) {
+func meetMember(s *Session, m *member, n Need) {
 	ctx, cancel := s.Detach(s.Profile.ConnectTimeout + allowlist.TimeFactor(s.Profile.Slowness()).Of(12*time.Second))
 	defer cancel()
 	if !m.full {
-		m.who, m.err = s.Meet(ctx, m.Entry)
-	} else if m.state, m.parts, m.err = s.everything(ctx, m.Entry, n); m.err == nil {
+		m.who, m.err = Meet(ctx, s, m.Entry)
+	} else if m.state, m.parts, m.err = readEverything(ctx, s, m.Entry, n); m.err == nil {
 		m.who = &m.state.Members
 		m.SetMembers(m.who)
 	}
 }
 
 // Meet asks an entry which node of which cluster it is.
-func (s *Session) Meet(ctx context.Context, e *Entry) (*parse.Members, error) {
+func Meet(ctx context.Context, s *Session, e *Entry) (*parse.Members, error) {
 	who, err := read(ctx, s, e, "members", parse.ParseMembers)
 	if err == nil {
 		e.SetMembers(who)
@@ -187,10 +187,10 @@ func (m *member) seat(a *member) string {
 	return ""
 }
 
-// others places the destinations that failed or were not waited for. Members of a
+// placeOthers places the destinations that failed or were not waited for. Members of a
 // cluster that answered take nothing from the answer; any other one may be a
 // cluster of its own, so the answer is incomplete.
-func (s *Session) others(inv *Inventory, silent []*member) {
+func placeOthers(s *Session, inv *Inventory, silent []*member) {
 	var strange []*member
 	for _, m := range silent {
 		if c, node := inv.expect(m); c != nil {
@@ -364,25 +364,25 @@ func noAnswer(silent []*member) error {
 	return &Error{Code: code, Message: "none of the profile's nodes responded: " + strings.Join(said, "; "), Hint: cmp.Or(hint, "`pvelens doctor` checks each node")}
 }
 
-// WithoutClusterFS returns the profile's nodes that have answered over SSH in this call but have
+// NodesWithoutClusterFS returns the profile's nodes that have answered over SSH in this call but have
 // no /etc/pve, each with its best known name. It does not wait for nodes that have not answered.
-func (s *Session) WithoutClusterFS() map[*Entry]Site {
-	met := s.metMembers().Load()
+func NodesWithoutClusterFS(s *Session) map[*Entry]Site {
+	met := metMembers(s).Load()
 	if met == nil {
 		return nil
 	}
 	sites := map[*Entry]Site{}
 	for _, m := range *met {
 		if CauseOf(m.failure()) == show.CauseClusterFSDown {
-			sites[m.Entry] = s.siteOf(m)
+			sites[m.Entry] = siteOf(s, m)
 		}
 	}
 	return sites
 }
 
 // siteOf returns the node that a destination was matched to. Without a match, Cluster is nil.
-func (s *Session) siteOf(m *member) Site {
-	if inv := s.Last(); inv != nil {
+func siteOf(s *Session, m *member) Site {
+	if inv := LastInventory(s); inv != nil {
 		for _, c := range inv.Clusters {
 			for node, members := range c.members {
 				if slices.Contains(members, m) {
@@ -409,8 +409,8 @@ func (c *Cluster) NodeName(nameOrDestination string) string {
 }
 
 // NodeFailure returns why a node of the last inventory has not answered, or nil.
-func (s *Session) NodeFailure(e *Entry) error {
-	for _, m := range model.ValueOr(s.metMembers().Load(), nil) {
+func NodeFailure(s *Session, e *Entry) error {
+	for _, m := range model.ValueOr(metMembers(s).Load(), nil) {
 		if m.Entry == e {
 			return m.failure()
 		}
@@ -418,14 +418,14 @@ func (s *Session) NodeFailure(e *Entry) error {
 	return nil
 }
 
-// AwaitNode is [Session.NodeFailure] for a caller that waits for the node's answer.
-func (s *Session) AwaitNode(e *Entry) error {
-	for _, m := range model.ValueOr(s.metMembers().Load(), nil) {
+// AwaitNode is [NodeFailure] for a caller that waits for the node's answer.
+func AwaitNode(s *Session, e *Entry) error {
+	for _, m := range model.ValueOr(metMembers(s).Load(), nil) {
 		if m.Entry == e {
 			m.await()
 		}
 	}
-	return s.NodeFailure(e)
+	return NodeFailure(s, e)
 }
 
 func (m *member) await() {
@@ -437,25 +437,25 @@ func (m *member) await() {
 
 // IsDown reports whether a node of the last inventory refused the connection or timed out, as
 // opposed to answering or rejecting the login.
-func (s *Session) IsDown(e *Entry) bool {
-	err := s.NodeFailure(e)
+func IsDown(s *Session, e *Entry) bool {
+	err := NodeFailure(s, e)
 	return err != nil && (AsError(err).Code == show.HostUnreachable || AsError(err).Code == show.Timeout)
 }
 
 // IsShuttingDown reports whether a node of the last inventory refused the login for that reason.
-func (s *Session) IsShuttingDown(e *Entry) bool {
-	return CauseOf(s.NodeFailure(e)) == show.CauseShuttingDown
+func IsShuttingDown(s *Session, e *Entry) bool {
+	return CauseOf(NodeFailure(s, e)) == show.CauseShuttingDown
 }
 
 // RefusesRoot reports whether a node of the last inventory rejected a login as root, whose
 // authorized_keys is in /etc/pve.
-func (s *Session) RefusesRoot(e *Entry) bool {
-	err, host := s.NodeFailure(e), e.Host.Load()
+func RefusesRoot(s *Session, e *Entry) bool {
+	err, host := NodeFailure(s, e), e.Host.Load()
 	return err != nil && host != nil && host.Target.User == "root" && AsError(err).Code == show.AuthFailed
 }
 
 // metMembers holds the destinations of the call's last inventory, even if it failed.
-func (s *Session) metMembers() *atomic.Pointer[[]*member] {
+func metMembers(s *Session) *atomic.Pointer[[]*member] {
 	return Kept[atomic.Pointer[[]*member]](s.CallMemory())
 }
 

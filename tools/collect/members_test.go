@@ -90,7 +90,7 @@ func TestWhereASilentDestinationBelongs(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s, inv := &Session{}, inventoryOf(tt.spoke...)
 			m := told(tt.silent, nil)
-			s.others(inv, []*member{m})
+			placeOthers(s, inv, []*member{m})
 			got := ""
 			for _, c := range inv.Clusters {
 				for node, ways := range c.members {

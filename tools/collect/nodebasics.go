@@ -21,13 +21,13 @@ func (c *Cluster) Destination(node string) string {
 // Boot is when a node started, 0 when its pvestatd does not tell.
 func (c *Cluster) Boot(node string) int64 { return c.State.RRD.Nodes[node].Boot() }
 
-// Tasks reads a node's tasks.
-func (s *Session) Tasks(e *Entry) Heard[parse.TaskLog] {
+// ReadTasks reads a node's tasks.
+func ReadTasks(s *Session, e *Entry) Heard[parse.TaskLog] {
 	return Tell(s, e, "node-tasks", parse.Tasks)
 }
 
-// Mounts reads a node's mounts, once a call; nil when they cannot be read.
-func (s *Session) Mounts(c *Cluster, node string) []parse.Mount {
+// ReadMounts reads a node's mounts, once a call; nil when they cannot be read.
+func ReadMounts(s *Session, c *Cluster, node string) []parse.Mount {
 	e, err := c.At(node)
 	if err != nil {
 		return nil
@@ -35,9 +35,9 @@ func (s *Session) Mounts(c *Cluster, node string) []parse.Mount {
 	return Tell(s, e, "mounts", parse.Mounts).Value
 }
 
-// PlaceOf tells where a storage lies, as a node sees it.
-func (s *Session) PlaceOf(c *Cluster, st parse.StorageConfig, node string) model.Place {
-	return model.PlaceOf(st, c.Spot(node), s.Mounts(c, node))
+// LocateStorage tells where a storage lies, as a node sees it.
+func LocateStorage(s *Session, c *Cluster, st parse.StorageConfig, node string) model.Place {
+	return model.PlaceOf(st, c.Spot(node), ReadMounts(s, c, node))
 }
 
 // Spot is a node as places know it.
@@ -66,9 +66,9 @@ func (c *Cluster) ZFSPools(node string, without ...string) (pools []string) {
 // serverFirst are a cluster's nodes after the one that answers already.
 func (c *Cluster) serverFirst() []string { return append([]string{c.Server.Node()}, c.Nodes()...) }
 
-// clock reads a node's clock, once a call. The node read it between the question and
+// readClock reads a node's clock, once a call. The node read it between the question and
 // the answer, in the middle if both ways are alike.
-func (s *Session) clock(e *Entry) (model.ClockReading, error) {
+func readClock(s *Session, e *Entry) (model.ClockReading, error) {
 	q := question{e: e, form: "clock"}
 	defer s.Grades().Consult(q)
 	return cached(s, q, func() (c model.ClockReading, err error) {
@@ -86,10 +86,10 @@ func (s *Session) clock(e *Entry) (model.ClockReading, error) {
 	})
 }
 
-// Zone is a node's time zone, UTC where its clock cannot be read. Where this host does not
+// ReadZone is a node's time zone, UTC where its clock cannot be read. Where this host does not
 // know it by name, it is the one that the node has now, also before clocks were changed.
-func (s *Session) Zone(e *Entry) *time.Location {
-	t, err := s.clock(e)
+func ReadZone(s *Session, e *Entry) *time.Location {
+	t, err := readClock(s, e)
 	if err != nil {
 		s.Miss(e.Name(), err)
 		return t.At.Location()

@@ -9,11 +9,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// NodeView reads what a node says of itself. What cannot be read leaves the
+// ReadNode reads what a node says of itself. What cannot be read leaves the
 // answer incomplete.
-func (s *Session) NodeView(inv *Inventory, at Site) model.NodeView {
+func ReadNode(s *Session, inv *Inventory, at Site) model.NodeView {
 	v := model.NodeView{Cluster: at.Cluster.View(inv), Node: at.Node, Destination: at.Cluster.Destination(at.Node)}
-	e, _ := s.EntryOf(at.Cluster, at.Node)
+	e, _ := EntryOf(s, at.Cluster, at.Node)
 	if e == nil {
 		return v
 	}
@@ -41,11 +41,11 @@ func (s *Session) NodeView(inv *Inventory, at Site) model.NodeView {
 	return v
 }
 
-// UpdateFacts asks a node for its packages, all at once.
-func (s *Session) UpdateFacts(inv *Inventory, at Site) model.UpdateFacts {
+// ReadUpdates asks a node for its packages, all at once.
+func ReadUpdates(s *Session, inv *Inventory, at Site) model.UpdateFacts {
 	v := model.UpdateFacts{Node: at.Node, Now: s.Judged}
 	v.Cluster = inv.Label(at.Cluster)
-	e, why := s.EntryOf(at.Cluster, at.Node)
+	e, why := EntryOf(s, at.Cluster, at.Node)
 	if e == nil {
 		v.Reason = why
 		return v
@@ -66,9 +66,9 @@ func (s *Session) UpdateFacts(inv *Inventory, at Site) model.UpdateFacts {
 	return v
 }
 
-// TaskFacts reads a node's tasks, and the logs of its backups where one has failed since
+// ReadTaskFacts reads a node's tasks, and the logs of its backups where one has failed since
 // then.
-func (s *Session) TaskFacts(inv *Inventory, c *Cluster, node string, since time.Time) model.TaskFacts {
+func ReadTaskFacts(s *Session, inv *Inventory, c *Cluster, node string, since time.Time) model.TaskFacts {
 	v := model.TaskFacts{Node: node, Cluster: inv.Label(c), Boot: c.Boot(node), Now: s.Judged}
 	e, err := c.At(node)
 	if err != nil {
@@ -79,21 +79,21 @@ func (s *Session) TaskFacts(inv *Inventory, c *Cluster, node string, since time.
 	if c.Cluster != nil {
 		v.HAResources = c.Cluster.HAResources
 	}
-	log := s.Tasks(e)
+	log := ReadTasks(s, e)
 	v.Tasks, v.Rotated, v.NotRead = log.Value.Tasks, log.Value.Rotated, log.Why
 	if slices.ContainsFunc(v.Tasks, func(t parse.Task) bool {
 		return t.Type == "vzdump" && t.Class == parse.TaskFailed && t.End != nil && *t.End >= since.Unix()
 	}) {
 		logs := Tell(s, e, "backup-logs", parse.BackupLogs)
-		v.Logs, v.LogsWhy, v.Zone = logs.Value, logs.Why, s.Zone(e)
+		v.Logs, v.LogsWhy, v.Zone = logs.Value, logs.Why, ReadZone(s, e)
 	}
-	s.readFailureContext(e, &v, since)
+	readFailureContext(s, e, &v, since)
 	return v
 }
 
 // readFailureContext reads why tasks failed, and what changed before they did.
 // Both only add detail to a finding, so errors are ignored.
-func (s *Session) readFailureContext(e *Entry, v *model.TaskFacts, since time.Time) {
+func readFailureContext(s *Session, e *Entry, v *model.TaskFacts, since time.Time) {
 	failed := show.Only(v.Tasks, func(t parse.Task) bool {
 		recent := model.ValueOr(t.End, 0) >= since.Unix()
 		return recent && t.Class == parse.TaskFailed && !model.IsConsole(t.Type) && !v.Settled(t)
@@ -112,7 +112,7 @@ func (s *Session) readFailureContext(e *Entry, v *model.TaskFacts, since time.Ti
 	if startFailed || slices.ContainsFunc(failed, v.UsedToSucceed) {
 		reads = append(reads,
 			func() { v.PackageLog, _ = Hear(s, e, "package-log", parse.PackageChanges) },
-			func() { v.Zone = s.Zone(e) },
+			func() { v.Zone = ReadZone(s, e) },
 		)
 	}
 	Together(reads...)

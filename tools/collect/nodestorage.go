@@ -9,24 +9,24 @@ import (
 	"pvelens/tools/parse/reply"
 )
 
-// LVMOn reports whether storage.cfg has LVM on a node; elsewhere lvs would read the
+// HasLVM reports whether storage.cfg has LVM on a node; elsewhere lvs would read the
 // labels of disks for nothing. Where pvestatd works, it reads them every ten seconds
 // for that, so lvs, which does the same, wakes no disk.
-func (s *Session) LVMOn(c *Cluster, node string, e *Entry) bool {
+func HasLVM(s *Session, c *Cluster, node string, e *Entry) bool {
 	on := c.Cluster != nil && slices.ContainsFunc(c.Cluster.Storages, func(st parse.StorageConfig) bool {
 		return (st.Type == "lvm" || st.Type == "lvmthin") && !st.Disabled && model.OnNode(st, node)
 	})
-	if on && s.Unreported(c, node) == nil {
+	if on && CheckReporting(s, c, node) == nil {
 		s.NoteAwake(e, LVMDisks, "")
 	}
 	return on
 }
 
-// AwakePools returns those of a node's pools that ZFS can be asked for without waking
+// FindAwakePools returns those of a node's pools that ZFS can be asked for without waking
 // a disk: pvestatd asks for the same every ten seconds, or else no disk sleeps.
-func (s *Session) AwakePools(c *Cluster, node string, e *Entry, states map[string]string, disks func() ([]model.DiskFacts, string)) (awake []string) {
+func FindAwakePools(s *Session, c *Cluster, node string, e *Entry, states map[string]string, disks func() ([]model.DiskFacts, string)) (awake []string) {
 	var polled []string
-	if s.Unreported(c, node) == nil {
+	if CheckReporting(s, c, node) == nil {
 		polled = c.ZFSPools(node)
 	}
 	noneSleeps := sync.OnceValue(func() bool {
@@ -43,8 +43,8 @@ func (s *Session) AwakePools(c *Cluster, node string, e *Entry, states map[strin
 	return awake
 }
 
-// StatusReads grades pvestatd's samples of each online node.
-func (s *Session) StatusReads(c *Cluster) map[string]reply.Read {
+// GradeStatusReads grades pvestatd's samples of each online node.
+func GradeStatusReads(s *Session, c *Cluster) map[string]reply.Read {
 	storages := model.StorageFacts{State: c.State}
 	if c.Cluster != nil {
 		storages.Storages = c.Cluster.Storages
@@ -56,8 +56,8 @@ func (s *Session) StatusReads(c *Cluster) map[string]reply.Read {
 			continue
 		}
 		read := reply.Read{Source: reply.SourceOf(node, "pvestatd")}
-		_, stale := s.SampleAge(c, node)
-		if stale || len(c.Stateless(node, false)) > 0 || quiet.staleStorages(c, node, storages.LastReport(node)) != "" {
+		_, stale := SampleAge(s, c, node)
+		if stale || len(c.Stateless(node, false)) > 0 || missStaleStorages(quiet, c, node, storages.LastReport(node)) != "" {
 			read.Grade = reply.Failed
 		}
 		reads[node] = read

@@ -7,10 +7,10 @@ import (
 	"pvelens/transport"
 )
 
-// OwnerLogin returns the SSH login over which an owner best runs a command in the VM with a subject,
+// FindOwnerLogin returns the SSH login over which an owner best runs a command in the VM with a subject,
 // or nil if that is qm guest exec. It sends nothing.
-func (s *Session) OwnerLogin(subject string) (host *transport.Host) {
-	inv := s.Last()
+func FindOwnerLogin(s *Session, subject string) (host *transport.Host) {
+	inv := LastInventory(s)
 	if inv == nil || !slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return len(c.routes)+len(c.hosts) > 0 }) {
 		return nil
 	}

@@ -22,11 +22,11 @@ const (
 	mostLookups = 1024
 )
 
-// Probing reports whether this call may probe sites.
-func (s *Session) Probing() bool { return s.Prober().Profile().Probe }
+// AreProbesOn reports whether this call may probe sites.
+func AreProbesOn(s *Session) bool { return s.Prober().Profile().Probe }
 
-func (s *Session) probeRequest(inv *Inventory, r probe.Request) transport.ProbeRequest {
-	m := s.probedMachine(inv, r.Machine)
+func newProbeRequest(s *Session, inv *Inventory, r probe.Request) transport.ProbeRequest {
+	m := findProbedMachine(s, inv, r.Machine)
 	if r.Listed {
 		return listedRequest(r, m.names)
 	}
@@ -45,9 +45,9 @@ func listedRequest(r probe.Request, names []string) transport.ProbeRequest {
 	return transport.ProbeRequest{Address: r.Address, TLS: r.TLS, HandshakeOnly: r.HandshakeOnly || !r.IsWeb(), DNS: r.DNS, Machine: names}
 }
 
-// MayProbe returns why [Session.Probe] would refuse a request, or nil.
-func (s *Session) MayProbe(inv *Inventory, r probe.Request) error {
-	_, err := s.Prober().Check(s.probeRequest(inv, r))
+// CheckProbe returns why [SendProbe] would refuse a request, or nil.
+func CheckProbe(s *Session, inv *Inventory, r probe.Request) error {
+	_, err := s.Prober().Check(newProbeRequest(s, inv, r))
 	return err
 }
 
@@ -56,24 +56,24 @@ func HealthPath(isOneOf func(programs ...string) bool) (path string, replacesRoo
 	return transport.HealthPath(isOneOf)
 }
 
-// ProbeExcluded reports whether the owner has excluded a request's name, address or machine.
-func (s *Session) ProbeExcluded(inv *Inventory, r probe.Request) bool {
-	return s.Prober().Profile().ExcludesProbe(r.Address, r.Name, s.probedMachine(inv, r.Machine).names)
+// IsProbeExcluded reports whether the owner has excluded a request's name, address or machine.
+func IsProbeExcluded(s *Session, inv *Inventory, r probe.Request) bool {
+	return s.Prober().Profile().ExcludesProbe(r.Address, r.Name, findProbedMachine(s, inv, r.Machine).names)
 }
 
-// ProbeAddresses returns the addresses at which a machine may be probed, IPv4 first. If the machine
+// FindProbeAddresses returns the addresses at which a machine may be probed, IPv4 first. If the machine
 // claims any, the result is limited to those.
-func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...netip.Addr) []netip.Addr {
-	if !s.Probing() {
+func FindProbeAddresses(s *Session, inv *Inventory, subject string, claimed ...netip.Addr) []netip.Addr {
+	if !AreProbesOn(s) {
 		return nil
 	}
 	if len(claimed) == 0 {
-		claimed = s.probedMachine(inv, subject).addresses()
+		claimed = findProbedMachine(s, inv, subject).addresses()
 	}
 	var permitted []netip.Addr
 	for _, a := range claimed {
 		const anyPort = 1
-		if !slices.Contains(permitted, a) && s.MayProbe(inv, probe.Request{Machine: subject, Address: netip.AddrPortFrom(a, anyPort)}) == nil {
+		if !slices.Contains(permitted, a) && CheckProbe(s, inv, probe.Request{Machine: subject, Address: netip.AddrPortFrom(a, anyPort)}) == nil {
 			permitted = append(permitted, a)
 		}
 	}
@@ -81,18 +81,18 @@ func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...neti
 	return permitted
 }
 
-// Probe sends one request, if the rules permit it. It records no problem in the session. Probes wait
+// SendProbe sends one request, if the rules permit it. It records no problem in the session. Probes wait
 // in goroutines of their own and can outlast their call, so unlike other reads it does not panic then.
-func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) (result probe.Result) {
+func SendProbe(ctx context.Context, s *Session, inv *Inventory, r probe.Request) (result probe.Result) {
 	defer func() {
 		if s.IsAnswered() && recover() != nil {
 			result = probe.Result{Err: errCallOver}
 		}
 	}()
-	return s.sendProbe(ctx, r, s.probeRequest(inv, r))
+	return sendProposed(ctx, s, r, newProbeRequest(s, inv, r))
 }
 
-func (s *Session) sendProbe(ctx context.Context, r probe.Request, proposed transport.ProbeRequest) probe.Result {
+func sendProposed(ctx context.Context, s *Session, r probe.Request, proposed transport.ProbeRequest) probe.Result {
 	proposed.Path = r.Path
 	target, err := s.Prober().Check(proposed)
 	if err != nil {
@@ -119,7 +119,7 @@ func (s *Session) sendProbe(ctx context.Context, r probe.Request, proposed trans
 }
 
 // LookUp resolves a discovered name, if it is under one of the profile's probe_domains.
-func (s *Session) LookUp(name string) probe.Lookup {
+func LookUp(s *Session, name string) probe.Lookup {
 	type key struct{ name string }
 	if _, ok := countUse(s, "", key{name}, mostLookups); !ok {
 		return probe.Lookup{}
@@ -135,16 +135,16 @@ func (s *Session) LookUp(name string) probe.Lookup {
 }
 
 // HasLeft reports whether this computer is no longer on the network of an address that it had.
-func (s *Session) HasLeft(former netip.Addr) bool {
+func HasLeft(s *Session, former netip.Addr) bool {
 	if s.Probes != "" {
 		return probe.Script(s.Probes).From() != former
 	}
 	return s.Connections.HasLeft(former)
 }
 
-// ProbesCautiously reports whether a server may ban this computer for refused requests. SWAG and CrowdSec exempt
+// NeedsCaution reports whether a server may ban this computer for refused requests. SWAG and CrowdSec exempt
 // the private IPv4 networks of RFC 1918, but SWAG exempts neither Tailscale nor IPv6.
-func (s *Session) ProbesCautiously(server netip.Addr) bool {
+func NeedsCaution(s *Session, server netip.Addr) bool {
 	type key struct{ server netip.Addr }
 	source, _ := cached(s, key{server}, func() (netip.Addr, error) {
 		if s.Probes != "" { // a simulated computer is in the server's network, unless its script says otherwise

@@ -55,12 +55,12 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 		requestTo("host/"+labAddress, labAddress): "answered 200",
 		requestTo("host/10.20.2.2", "10.20.2.2"):  "unreachable",
 	} {
-		if got := s.Probe(t.Context(), nil, r); describeProbe(got) != want {
+		if got := collect.SendProbe(t.Context(), s, nil, r); describeProbe(got) != want {
 			t.Errorf("%+v: got %q (%v), want %q", r, describeProbe(got), got.Err, want)
 		}
 	}
 	for _, own := range []string{"10.20.0.2", "10.20.1.2"} {
-		if s.MayProbe(nil, requestTo("host/"+own, own)) == nil {
+		if collect.CheckProbe(s, nil, requestTo("host/"+own, own)) == nil {
 			t.Errorf("%s is on this computer, but may be probed", own)
 		}
 	}
@@ -70,7 +70,7 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 		"gone.example.com":     "{no_such_name []}", // the search domain would resolve it
 		"ok.lan":               "{lookup_failed []}",
 	} {
-		found := s.LookUp(name)
+		found := collect.LookUp(s, name)
 		if got := fmt.Sprint("{", found.Outcome, " ", found.Addresses, "}"); got != want || found.Forbidden {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
@@ -81,7 +81,7 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 	if !s.Connections.IsLocal(netip.MustParseAddr(client)) || strings.Contains(string(log), " 401 ") || strings.Contains(string(log), "/next") {
 		t.Errorf("nginx logged:\n%s", log)
 	}
-	if from := s.Probe(t.Context(), nil, handshake).From; from.String() != client || s.HasLeft(from) || !s.HasLeft(netip.MustParseAddr("10.30.0.2")) {
+	if from := collect.SendProbe(t.Context(), s, nil, handshake).From; from.String() != client || collect.HasLeft(s, from) || !collect.HasLeft(s, netip.MustParseAddr("10.30.0.2")) {
 		t.Errorf("it does not know that it probes from %s", from)
 	}
 	closedRequestIsAbandoned(t, s)
@@ -101,11 +101,11 @@ func listedDevicesAreAsked(t *testing.T, s *collect.Session) {
 		var d profiles.Device
 		must(t, d.UnmarshalText([]byte(entry)))
 		r := probe.Request{Machine: "host/nas", Address: d.Address, HandshakeOnly: true, Listed: true, DNS: d.Protocol == profiles.DeviceDNS}
-		if got := s.Probe(t.Context(), nil, r); got.Outcome != probe.NotSent {
+		if got := collect.SendProbe(t.Context(), s, nil, r); got.Outcome != probe.NotSent {
 			t.Errorf("%s is not listed yet: got %+v", entry, got)
 		}
 		s.Profile.Devices = []profiles.Device{d}
-		if got := s.Probe(t.Context(), nil, r); got.Outcome != want {
+		if got := collect.SendProbe(t.Context(), s, nil, r); got.Outcome != want {
 			t.Errorf("%s: got %+v, want %s", entry, got, want)
 		}
 	}
@@ -115,7 +115,7 @@ func closedRequestIsAbandoned(t *testing.T, s *collect.Session) {
 	testbed.Await(t, "status 499 in nginx's log", func() bool {
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		defer cancel()
-		result := s.Probe(ctx, nil, labRequest("hangs.example.com", 443))
+		result := collect.SendProbe(ctx, s, nil, labRequest("hangs.example.com", 443))
 		log, _ := os.ReadFile("/run/access.log")
 		return result.Outcome == probe.NotSent && strings.Contains(string(log), " 499 ")
 	})

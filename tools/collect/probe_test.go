@@ -66,12 +66,12 @@ func TestOnlyVerifiedAddressesAreProbed(t *testing.T) {
 			return a
 		})
 	s := sessionOf(t, backend)
-	inv, err := s.Inventory(0)
+	inv, err := collect.ReadInventory(s, 0)
 	must(t, err)
 	want := func(outcome probe.Outcome, machine string, addresses ...string) {
 		t.Helper()
 		for _, address := range addresses {
-			if got := s.Probe(t.Context(), inv, requestTo(machine, address)); got.Outcome != outcome {
+			if got := collect.SendProbe(t.Context(), s, inv, requestTo(machine, address)); got.Outcome != outcome {
 				t.Errorf("%s at %s: %+v", machine, address, got)
 			}
 		}
@@ -89,7 +89,7 @@ func TestOnlyVerifiedAddressesAreProbed(t *testing.T) {
 	if !slices.Equal(pinged, []string{"10.20.0.103", "10.20.0.71", "10.20.0.72"}) {
 		t.Errorf("pinged %v", pinged)
 	}
-	if got := fmt.Sprint(s.ProbeAddresses(inv, "guest/101"), s.ProbeAddresses(inv, "node/birch")); got != "[10.20.0.101] [10.20.0.11]" {
+	if got := fmt.Sprint(collect.FindProbeAddresses(s, inv, "guest/101"), collect.FindProbeAddresses(s, inv, "node/birch")); got != "[10.20.0.101] [10.20.0.11]" {
 		t.Error(got)
 	}
 
@@ -109,11 +109,11 @@ func TestAProbeAfterTheEndOfItsCallIsNotSent(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
 	sc.Probes = "* * 200"
 	s := sessionOf(t, replay.Backend(sc, &profiles.Profile{Deadline: time.Minute, ConnectTimeout: time.Minute}, transport.MemoryAudit(), nil))
-	inv, err := s.Inventory(0)
+	inv, err := collect.ReadInventory(s, 0)
 	must(t, err)
 	s.Ctx, s.Cancel = context.WithCancel(s.Ctx)
 	s.Close()
-	if got := s.Probe(t.Context(), inv, requestTo("guest/101", "10.20.0.101")); got.Outcome != probe.NotSent || got.Err == nil {
+	if got := collect.SendProbe(t.Context(), s, inv, requestTo("guest/101", "10.20.0.101")); got.Outcome != probe.NotSent || got.Err == nil {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -133,9 +133,9 @@ func TestAPingThatTheNodeRefusesIsTheReason(t *testing.T) {
 			}
 			return a
 		}))
-	inv, err := s.Inventory(0)
+	inv, err := collect.ReadInventory(s, 0)
 	must(t, err)
-	got := s.Probe(t.Context(), inv, requestTo("guest/103", "10.20.0.103"))
+	got := collect.SendProbe(t.Context(), s, inv, requestTo("guest/103", "10.20.0.103"))
 	if got.Outcome != probe.NotSent || !strings.Contains(fmt.Sprint(got.Err), "net.ipv4.ping_group_range") {
 		t.Errorf("%+v", got)
 	}
@@ -168,9 +168,9 @@ func TestWhatStopsProbing(t *testing.T) {
 	} {
 		audit := transport.MemoryAudit()
 		backend, r := simulatedNAS(audit), requestTo("host/nas", nas.Address)
-		before := sessionOf(t, backend).Probe(t.Context(), nil, r)
+		before := collect.SendProbe(t.Context(), sessionOf(t, backend), nil, r)
 		change(backend)
-		if after := sessionOf(t, backend).Probe(t.Context(), nil, r); before.Status != 200 || after.Err == nil || len(audit.Lines()) != 2 {
+		if after := collect.SendProbe(t.Context(), sessionOf(t, backend), nil, r); before.Status != 200 || after.Err == nil || len(audit.Lines()) != 2 {
 			t.Errorf("%s: %+v, then %+v", name, before, after)
 		}
 	}
@@ -180,7 +180,7 @@ func TestOneMachineHasALimitedNumberOfTargets(t *testing.T) {
 	s, r := sessionOf(t, simulatedNAS(transport.MemoryAudit())), requestTo("host/nas", nas.Address)
 	for i := range 514 {
 		r.Name = fmt.Sprint("site", i%513) // the last repeats the first
-		if got := s.Probe(t.Context(), nil, r); (got.Outcome == probe.NotSent) != (i == 512) {
+		if got := collect.SendProbe(t.Context(), s, nil, r); (got.Outcome == probe.NotSent) != (i == 512) {
 			t.Fatalf("request %d: %+v", i, got)
 		}
 	}

@@ -35,7 +35,7 @@ func probeOfServer(t *testing.T, server net.Addr, handshakeOnly bool) probe.Resu
 			return &transport.Host{Target: &profiles.Target{HostName: destination}}, nil
 		},
 	})
-	return s.Probe(t.Context(), nil, probe.Request{
+	return collect.SendProbe(t.Context(), s, nil, probe.Request{
 		Machine: "host/" + host, Address: netip.MustParseAddrPort(host + ":443"), Name: "example.com", TLS: true, HandshakeOnly: handshakeOnly,
 	})
 }

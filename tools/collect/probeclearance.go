@@ -42,8 +42,8 @@ func (c Clearance) Renew(s *Session, inv *Inventory, requests []probe.Request) C
 		delete(next.verified, machineAddress{r.Machine, r.Address.Addr()})
 	}
 	for _, r := range requests {
-		if !r.Listed && s.MayProbe(inv, r) == nil {
-			request := s.probeRequest(inv, r)
+		if !r.Listed && CheckProbe(s, inv, r) == nil {
+			request := newProbeRequest(s, inv, r)
 			request.Verify = nil
 			next.verified[machineAddress{r.Machine, r.Address.Addr()}] = verification{now, request}
 		}
@@ -53,10 +53,10 @@ func (c Clearance) Renew(s *Session, inv *Inventory, requests []probe.Request) C
 
 func (v verification) hasExpired(now time.Time) bool { return now.Sub(v.at).Abs() >= clearanceLasts }
 
-// Probe is [Session.Probe] for an address that was verified earlier, or that the owner has listed.
+// Probe is [SendProbe] for an address that was verified earlier, or that the owner has listed.
 func (c Clearance) Probe(ctx context.Context, s *Session, r probe.Request) probe.Result {
 	if r.Listed {
-		return s.sendProbe(ctx, r, listedRequest(r, nil))
+		return sendProposed(ctx, s, r, listedRequest(r, nil))
 	}
 	v, ok := c.verified[machineAddress{r.Machine, r.Address.Addr()}]
 	if !ok || v.hasExpired(s.Now()) {
@@ -65,5 +65,5 @@ func (c Clearance) Probe(ctx context.Context, s *Session, r probe.Request) probe
 	request := v.request
 	request.Address, request.Name, request.TLS, request.HandshakeOnly = r.Address, r.Name, r.TLS, r.HandshakeOnly
 	request.Verify = func(netip.Addr) error { return nil }
-	return s.sendProbe(ctx, r, request)
+	return sendProposed(ctx, s, r, request)
 }

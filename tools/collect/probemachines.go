@@ -20,15 +20,15 @@ type probedMachine struct {
 	host    *Entry // of a Docker host or a backup server
 }
 
-func (s *Session) probedMachine(inv *Inventory, subject string) probedMachine {
+func findProbedMachine(s *Session, inv *Inventory, subject string) probedMachine {
 	type key struct{ inv *Inventory }
-	machines, _ := cached(s, key{inv}, func() (map[string]probedMachine, error) { return s.machinesBySubject(cmp.Or(inv, &Inventory{})), nil })
+	machines, _ := cached(s, key{inv}, func() (map[string]probedMachine, error) { return machinesBySubject(s, cmp.Or(inv, &Inventory{})), nil })
 	m := machines[subject]
 	m.s = s.Isolated()
 	return m
 }
 
-func (s *Session) machinesBySubject(inv *Inventory) map[string]probedMachine {
+func machinesBySubject(s *Session, inv *Inventory) map[string]probedMachine {
 	machines := map[string]probedMachine{}
 	add := func(m probedMachine, names ...string) {
 		m.names = names
@@ -87,13 +87,13 @@ func (m probedMachine) addresses() []netip.Addr {
 }
 
 // peerOf returns the address of the SSH connection to a Docker host, or the zero address.
-func (s *Session) peerOf(e *Entry) netip.Addr {
+func peerOf(s *Session, e *Entry) netip.Addr {
 	host, err := s.HostOf(s.Ctx, e)
 	if err != nil {
 		return netip.Addr{}
 	}
 	if !s.Connections.Peer(s.Ctx, host).IsValid() {
-		_, _ = s.Runtimes(MachineAt(e, nil)) // connects
+		_, _ = ReadRuntimes(s, MachineAt(e, nil)) // connects
 	}
 	return s.Connections.Peer(s.Ctx, host)
 }

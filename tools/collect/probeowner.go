@@ -19,7 +19,7 @@ const mostLeases = 4
 // verify fails unless the machine has the address. It reads nothing from inside a guest.
 func (m probedMachine) verify(a netip.Addr) error {
 	err := m.verifyAtEntry(a)
-	isPeer := func(host mergedHost) bool { return m.guest.Status == model.Running && m.s.peerOf(host.Entry) == a }
+	isPeer := func(host mergedHost) bool { return m.guest.Status == model.Running && peerOf(m.s, host.Entry) == a }
 	if err != nil && slices.ContainsFunc(m.guest.mergedHosts(), isPeer) { // as for any Docker host
 		return nil
 	}

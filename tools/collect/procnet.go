@@ -11,15 +11,15 @@ import (
 	"pvelens/tools/show"
 )
 
-// Listeners reads the listening sockets of a node and its running containers, by VMID.
+// ReadListeners reads the listening sockets of a node and its running containers, by VMID.
 // A container that could not be read is absent.
-func (s *Session) Listeners(e *Entry) (map[int][]parse.Listener, error) {
+func ReadListeners(s *Session, e *Entry) (map[int][]parse.Listener, error) {
 	return readNamespaces(s, e, "listeners", parse.Listeners)
 }
 
-// ContainerNetworks reads the IPv4 state of a node's running containers, by VMID.
+// ReadContainerNetworks reads the IPv4 state of a node's running containers, by VMID.
 // A container that could not be read is absent.
-func (s *Session) ContainerNetworks(e *Entry) (map[int]parse.NetworkNamespace, error) {
+func ReadContainerNetworks(s *Session, e *Entry) (map[int]parse.NetworkNamespace, error) {
 	networks, err := readNamespaces(s, e, "lxc-routes", parse.NetworkNamespaces)
 	if len(networks) == 0 {
 		return networks, err
@@ -31,7 +31,7 @@ func (s *Session) ContainerNetworks(e *Entry) (map[int]parse.NetworkNamespace, e
 		if _, read := networks[vmid]; read || ErrorFor(vmid, err) != nil {
 			continue
 		}
-		sockets, _ := s.Listeners(e)
+		sockets, _ := ReadListeners(s, e)
 		if _, running := sockets[vmid]; running {
 			networks = maps.Clone(networks) // the session shares it
 			networks[vmid] = parse.NetworkNamespace{Addresses: []netip.Addr{}}
@@ -40,9 +40,9 @@ func (s *Session) ContainerNetworks(e *Entry) (map[int]parse.NetworkNamespace, e
 	return networks, err
 }
 
-// ContainerResolvers reads the DNS configuration of a node's running containers, by VMID.
+// ReadResolvers reads the DNS configuration of a node's running containers, by VMID.
 // A container without a readable resolv.conf is absent.
-func (s *Session) ContainerResolvers(e *Entry) (map[int]parse.Resolvers, error) {
+func ReadResolvers(s *Session, e *Entry) (map[int]parse.Resolvers, error) {
 	return readProcesses(s, e, "lxc-resolvers", parse.ParseResolvers, false)
 }
 
@@ -87,7 +87,7 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 			vmids["1"] = NodeNamespace
 		}
 		read := func(pids []string) (map[string]T, error) { return Hear(s, e, id, parser, pids...) }
-		retry := s.retriesInHalves(id)
+		retry := retriesInHalves(s, id)
 		byVMID := map[int]T{}
 		failed := containerErrors{byVMID: map[int]error{}}
 		omitted := s.omitted(e, "lxc-services")
@@ -95,7 +95,7 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 			failed.error, failed.byVMID[vmid] = omitted[vmid], omitted[vmid]
 		}
 		readShare := func(pids []string) []batchPart[map[string]T] { return inBatches(pids, maxInits, read, retry) }
-		for _, part := range slices.Concat(Each(s.sharesOf(id, slices.Sorted(maps.Keys(vmids))), readShare)...) {
+		for _, part := range slices.Concat(Each(sharesOf(s, id, slices.Sorted(maps.Keys(vmids))), readShare)...) {
 			if part.err != nil {
 				vmid := vmids[part.ids[0]]
 				if len(part.ids) > 1 || vmid == NodeNamespace || !retry(part.err) {
@@ -125,7 +125,7 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 // sharesOf divides the processes of a busy node among commands that run side by side. For each namespace's TCP
 // table, the kernel walks a hash table that grows with the node's memory, and one grep uses only one core.
 // A recording holds the command once.
-func (s *Session) sharesOf(command string, pids []string) [][]string {
+func sharesOf(s *Session, command string, pids []string) [][]string {
 	const leastShare, mostShares = 10, 4
 	shares := min(len(pids)/leastShare, mostShares)
 	if shares < 2 || command != "sockets" || s.Via != nil || s.Env.Recording != "" {

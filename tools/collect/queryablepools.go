@@ -9,9 +9,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// QueryablePools returns the ZFS pools of a node that can be listed without hanging or waking a
+// FindQueryablePools returns the ZFS pools of a node that can be listed without hanging or waking a
 // disk. If it leaves a pool out, it also returns the reason.
-func (s *Session) QueryablePools(c *Cluster, e *Entry) ([]string, error) {
+func FindQueryablePools(s *Session, c *Cluster, e *Entry) ([]string, error) {
 	heard, err := hear(s.Ctx, s, e, "zpool-state", parse.ReadPoolStates, nil)
 	if err != nil {
 		return nil, err
@@ -20,7 +20,7 @@ func (s *Session) QueryablePools(c *Cluster, e *Entry) ([]string, error) {
 	if heard.Lost || slices.Contains(slices.Collect(maps.Values(states)), "SUSPENDED") {
 		return nil, Errorf(show.Unsupported, "ZFS was not queried: a pool is suspended or its state is unreadable, so zfs could hang")
 	}
-	pools := s.AwakePools(c, e.Node(), e, states, func() ([]model.DiskFacts, string) { return s.disks(c, e, ignoreProblem) })
+	pools := FindAwakePools(s, c, e.Node(), e, states, func() ([]model.DiskFacts, string) { return readDisks(s, c, e, ignoreProblem) })
 	skipped := show.Only(slices.Sorted(maps.Keys(states)), func(pool string) bool { return !slices.Contains(pools, pool) })
 	if len(skipped) > 0 {
 		return pools, Errorf(show.Unsupported, "these pools were not queried, to avoid waking a disk: %s", show.Few(show.IDs(skipped)))

@@ -5,41 +5,41 @@ import (
 	"pvelens/tools/show"
 )
 
-// Inventory reads the profile's clusters, and finds out which of their guests are its Docker hosts.
-func (s *Session) Inventory(n Need) (*Inventory, error) {
-	inv, err := s.clusters(n)
+// ReadInventory reads the profile's clusters, and finds out which of their guests are its Docker hosts.
+func ReadInventory(s *Session, n Need) (*Inventory, error) {
+	inv, err := readClusters(s, n)
 	if err != nil {
 		return nil, err
 	}
-	s.identifyHosts(inv, n)
-	s.mergeHosts(inv)
+	identifyHosts(s, inv, n)
+	mergeHosts(s, inv)
 	return inv, nil
 }
 
-// InventoryIfAny is [Session.Inventory] for a tool that also covers backup servers. If the profile
+// ReadInventoryIfAny is [ReadInventory] for a tool that also covers backup servers. If the profile
 // has those and no nodes, the inventory is empty.
-func (s *Session) InventoryIfAny(n Need) (*Inventory, error) {
+func ReadInventoryIfAny(s *Session, n Need) (*Inventory, error) {
 	if len(s.Nodes) > 0 || len(s.BackupServers) == 0 {
-		return s.Inventory(n)
+		return ReadInventory(s, n)
 	}
 	inv := &Inventory{}
 	s.SetDirectory(inv)
 	return inv, nil
 }
 
-// DockerPlaces are the places that an argument names: one guest, one docker host, or
+// FindDockerPlaces are the places that an argument names: one guest, one docker host, or
 // all of them. inv is nil where no cluster is needed.
-func (s *Session) DockerPlaces(guest Text, host string) (places []*DockerPlace, inv *Inventory, err error) {
+func FindDockerPlaces(s *Session, guest Text, host string) (places []*DockerPlace, inv *Inventory, err error) {
 	switch {
 	case guest != "" && host != "":
 		return nil, nil, Errorf(show.InvalidArgument, "specify either guest or host, not both")
 	case host != "":
-		p, err := s.dockerHost(host)
+		p, err := findDockerHost(s, host)
 		if err != nil {
 			return nil, nil, err
 		}
-		if id := s.knownIdentity(p.Entry); len(s.Nodes) > 0 && (id == nil || id.isGuest()) {
-			inv, _ = s.Isolated().Inventory(NeedContainers) // without one, it is read as a host
+		if id := knownIdentity(s, p.Entry); len(s.Nodes) > 0 && (id == nil || id.isGuest()) {
+			inv, _ = ReadInventory(s.Isolated(), NeedContainers) // without one, it is read as a host
 			if g := inv.guestAt(p.Entry); g != nil {
 				return []*DockerPlace{NewDockerPlace(g)}, inv, nil
 			}
@@ -47,7 +47,7 @@ func (s *Session) DockerPlaces(guest Text, host string) (places []*DockerPlace, 
 		return []*DockerPlace{p}, nil, nil
 	}
 	if len(s.Nodes) > 0 {
-		if inv, err = s.Inventory(NeedContainers); err != nil && (guest != "" || len(s.Dockers) == 0) {
+		if inv, err = ReadInventory(s, NeedContainers); err != nil && (guest != "" || len(s.Dockers) == 0) {
 			return nil, nil, err
 		}
 		s.Miss("", err)
@@ -59,16 +59,16 @@ func (s *Session) DockerPlaces(guest Text, host string) (places []*DockerPlace, 
 		if err != nil {
 			return nil, nil, err
 		}
-		s.OfflineNodes(g.In, g.Node)
+		MissOfflineNodes(s, g.In, g.Node)
 		return []*DockerPlace{NewDockerPlace(g)}, inv, nil
 	}
-	return s.AllDockerPlaces(inv), inv, nil
+	return AllDockerPlaces(s, inv), inv, nil
 }
 
-// GuestNow finds a guest with everything that files say of it, and its state
+// ReadGuest finds a guest with everything that files say of it, and its state
 // from its node where pvestatd reports none.
-func (s *Session) GuestNow(guest Text) (*Inventory, *Place, error) {
-	inv, err := s.Inventory(NeedConfigs | NeedPools | NeedCluster | NeedHA)
+func ReadGuest(s *Session, guest Text) (*Inventory, *Place, error) {
+	inv, err := ReadInventory(s, NeedConfigs|NeedPools|NeedCluster|NeedHA)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,8 +76,8 @@ func (s *Session) GuestNow(guest Text) (*Inventory, *Place, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	s.OfflineNodes(p.In, p.Node)
-	if s.live(p.In, p.Node); len(p.In.live) > 0 {
+	MissOfflineNodes(s, p.In, p.Node)
+	if readLiveStates(s, p.In, p.Node); len(p.In.live) > 0 {
 		s.Incomplete() // its numbers are pvestatd's
 	}
 	p.Guest = *model.Find(model.Guests(p.In.View(inv), true), func(g model.Guest) bool { return g.VMID == p.VMID })

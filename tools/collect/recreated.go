@@ -15,16 +15,16 @@ const mostListsAgain = 2
 
 // readSuccessors lists and inspects the containers again, and returns their details. Those that are gone, and
 // whose successors may be missing, stay in the list without details.
-func (s *Session) readSuccessors(p *DockerPlace, told map[string]*parse.ContainerDetail, gone []parse.Container) map[string]*parse.ContainerDetail {
+func readSuccessors(s *Session, p *DockerPlace, told map[string]*parse.ContainerDetail, gone []parse.Container) map[string]*parse.ContainerDetail {
 	var removed []parse.Container
 	for range mostListsAgain {
-		if gone == nil || !s.listAgain(p) {
+		if gone == nil || !listAgain(s, p) {
 			break
 		}
 		// Docker can keep listing a container that it does not have.
 		listed, earlier := containerIDs(p.listed), containerIDs(gone)
 		removed = append(removed, show.Only(gone, func(c parse.Container) bool { return !slices.Contains(listed, c.ID) })...)
-		told, gone = s.readDetails(p)
+		told, gone = readDetails(s, p)
 		if !slices.ContainsFunc(gone, func(c parse.Container) bool { return !slices.Contains(earlier, c.ID) }) {
 			gone = nil
 		}
@@ -35,17 +35,17 @@ func (s *Session) readSuccessors(p *DockerPlace, told map[string]*parse.Containe
 			p.listed = append(p.listed, c)
 		}
 	}
-	s.rememberSeen(p)
+	rememberSeen(s, p)
 	return told
 }
 
 // listAgain replaces the list of a place, and reports whether it could.
-func (s *Session) listAgain(p *DockerPlace) bool {
-	s.forgetRun(p.readAs(), p.Place.Runtime+"-ps")
-	s.forgetRun(p.readAs(), "docker-groups")
+func listAgain(s *Session, p *DockerPlace) bool {
+	forgetRun(s, p.readAs(), p.Place.Runtime+"-ps")
+	forgetRun(s, p.readAs(), "docker-groups")
 	again := *p
 	again.Err, again.seen.Running = nil, nil // which are older than either list
-	if err := s.askRuntime(&again, p.Place.Runtime); err != nil || again.Err != nil {
+	if err := listRuntime(s, &again, p.Place.Runtime); err != nil || again.Err != nil {
 		return false
 	}
 	p.listed, p.Place.SwarmUnread = again.listed, again.Place.SwarmUnread

@@ -14,8 +14,8 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// remember keeps the names of an inventory for completions.
-func (s *Session) remember(inv *Inventory) {
+// rememberNames keeps the names of an inventory for completions.
+func rememberNames(s *Session, inv *Inventory) {
 	names := map[string][]string{"node": inv.Nodes()}
 	for _, c := range inv.Clusters {
 		if c.Cluster != nil {
@@ -27,11 +27,11 @@ func (s *Session) remember(inv *Inventory) {
 			names["guest"] = append(names["guest"], strconv.Itoa(g.VMID), g.Name)
 		}
 	}
-	s.addKnown(names)
+	addKnown(s, names)
 }
 
 // addKnown replaces the given lists of names, and keeps the others.
-func (s *Session) addKnown(names map[string][]string) {
+func addKnown(s *Session, names map[string][]string) {
 	for len(names) > 0 {
 		old, merged := s.Known.Load(), map[string][]string{}
 		maps.Copy(merged, model.ValueOr(old, nil))

@@ -12,6 +12,7 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
+	"pvelens/tools/collect"
 	"pvelens/tools/parse/probe"
 )
 
@@ -95,7 +96,7 @@ func TestRealResolversAreUpOnlyIfTheyResolve(t *testing.T) {
 		for _, d := range backend.Profile.Devices {
 			s := sessionOf(t, backend)
 			probes.Go(func() {
-				got := s.Probe(t.Context(), nil, probe.Request{Machine: "host/dns", Address: d.Address, HandshakeOnly: true, Listed: true, DNS: true})
+				got := collect.SendProbe(t.Context(), s, nil, probe.Request{Machine: "host/dns", Address: d.Address, HandshakeOnly: true, Listed: true, DNS: true})
 				if got.Outcome != want[d.Address.Port()] {
 					t.Errorf("%s with %q: got %+v, want %s", d, domain, got, want[d.Address.Port()])
 				}

@@ -24,14 +24,14 @@ func (p *DockerPlace) isRootlessDocker() bool {
 	return p.Place.UID != "" && p.Place.Runtime == string(runtimes.Docker)
 }
 
-// readRootlessDocker lists a user's containers, and leaves their details to [Session.inspect].
-func (s *Session) readRootlessDocker(p *DockerPlace, instance runtimes.Instance) error {
+// readRootlessDocker lists a user's containers, and leaves their details to [inspectContainers].
+func readRootlessDocker(s *Session, p *DockerPlace, instance runtimes.Instance) error {
 	if !instance.HasDockerService() {
 		return NotInspectable("", "the user's docker.service is not running, and a query could start it")
 	}
-	out, _ := s.runRootlessBundle(p, "rootless-docker-containers", p.rootlessIDs()) // askRuntime gets the same error
+	out, _ := runRootlessBundle(s, p, "rootless-docker-containers", p.rootlessIDs()) // listRuntime gets the same error
 	p.Place.User = cmp.Or(socketOwner(out), p.Place.User)
-	if err := s.askRuntime(p, "docker"); err != nil {
+	if err := listRuntime(s, p, "docker"); err != nil {
 		if socketOwner(out) != "" && spoiledOutput(err) {
 			return errInvalidAnswer
 		}
@@ -66,7 +66,7 @@ func (p *DockerPlace) rootlessIDs() []string {
 }
 
 // runRootless gives for a user's daemon what a command such as docker-ps gives for root's.
-func (s *Session) runRootless(p *DockerPlace, command string, values []string) (Output, error) {
+func runRootless(s *Session, p *DockerPlace, command string, values []string) (Output, error) {
 	id := "rootless-docker-containers"
 	switch command {
 	case "docker-ps":
@@ -82,7 +82,7 @@ func (s *Session) runRootless(p *DockerPlace, command string, values []string) (
 	default:
 		return Output{}, NotInspectable(p.Place.Subject(""), "this is not read from rootless Docker")
 	}
-	out, err := s.runRootlessBundle(p, id, values)
+	out, err := runRootlessBundle(s, p, id, values)
 	if err == nil {
 		out, err = withoutUserName(out)
 	}
@@ -103,8 +103,8 @@ func (s *Session) runRootless(p *DockerPlace, command string, values []string) (
 	return Output{}, errInvalidAnswer
 }
 
-func (s *Session) runRootlessBundle(p *DockerPlace, id string, values []string) (Output, error) {
-	out, err := s.runOnce(p.readAs(), id, slices.Concat([]string{p.Place.UID}, values))
+func runRootlessBundle(s *Session, p *DockerPlace, id string, values []string) (Output, error) {
+	out, err := runOnce(s, p.readAs(), id, slices.Concat([]string{p.Place.UID}, values))
 	if err != nil && AsError(err).Code == show.PermissionDenied && cmp.Or(p.fallback, p).Guest == nil {
 		err = NotInspectable("", "sudo does not run its command").WithHint("allow /usr/bin/env in the sudoers rule and run `pvelens doctor`, or use the gate")
 	}
@@ -134,13 +134,13 @@ func withoutUserName(out Output) (Output, error) {
 	return out, failureOf(withoutLogText(out))
 }
 
-// RootlessDaemons returns a place for each rootless Docker daemon of a machine, for use with
-// [Session.RunOn]. It records those that cannot be read.
-func (s *Session) RootlessDaemons(machine *DockerPlace, seen parse.Runtimes) (daemons []*DockerPlace) {
+// FindRootlessDaemons returns a place for each rootless Docker daemon of a machine, for use with
+// [RunOn]. It records those that cannot be read.
+func FindRootlessDaemons(s *Session, machine *DockerPlace, seen parse.Runtimes) (daemons []*DockerPlace) {
 	machine = machine.blank()
 	machine.seen = seen
 	machine.seen.Further = show.Only(seen.Further, func(i runtimes.Instance) bool { return i.Kind == runtimes.Docker })
-	places, unread := s.askFurther(machine)
+	places, unread := readFurther(s, machine)
 	for _, runtime := range unread {
 		s.Miss(machine.ProblemNode(), NotInspectable("", machine.Name()+": "+runtime.String()+" was not read: "+runtime.Reason))
 	}

@@ -39,7 +39,7 @@ func (p *DockerPlace) hasFaultyDaemon() bool {
 }
 
 // MissPlace records why a place has no whole answer. A check reports a user's faulty daemon as a finding instead.
-func (s *Session) MissPlace(p *DockerPlace) {
+func MissPlace(s *Session, p *DockerPlace) {
 	if p.hasFaultyDaemon() {
 		if p.Place.Reason == "" {
 			p.Place.Reason = AsError(p.Err).Message
@@ -49,8 +49,8 @@ func (s *Session) MissPlace(p *DockerPlace) {
 		}
 	}
 	s.Miss(p.ProblemNode(), p.Err)
-	s.missUndescribed(p)
+	missUndescribed(s, p)
 	if p.Place.HidesContainers && !s.IsInCheck() { // a scan has a finding for it, and must stay complete
-		s.Miss(p.ProblemNode(), s.stoppedDockerProblem(p))
+		s.Miss(p.ProblemNode(), stoppedDockerProblem(s, p))
 	}
 }

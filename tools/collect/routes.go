@@ -13,9 +13,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// ProxyFiles reads the filtered configuration below the roots of some processes, with at least the
+// ReadProxyFiles reads the filtered configuration below the roots of some processes, with at least the
 // given filters. p is nil for a Docker host. Only a VM costs a Perl start.
-func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.Filter) (map[procfs.PID]routes.Root, error) {
+func ReadProxyFiles(s *Session, e *Entry, p *Place, wanted map[procfs.PID][]routes.Filter) (map[procfs.PID]routes.Root, error) {
 	var pids []string
 	for pid := range wanted {
 		pids = append(pids, strconv.Itoa(int(pid)))
@@ -27,15 +27,15 @@ func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.
 			var err error
 			switch {
 			case p == nil:
-				if _, err = s.Runtimes(MachineAt(e, nil)); err == nil { // shows its automounts
+				if _, err = ReadRuntimes(s, MachineAt(e, nil)); err == nil { // shows its automounts
 					out, err = searchProxies(pids, func(values []string) (Output, error) { return s.Exec(s.Ctx, e, "host-proxy-config", values...) })
 				}
 			case p.Type == "lxc":
-				out, err = s.containerProxyFiles(MachineAt(e, p), pids, wanted)
+				out, err = readContainerProxyFiles(s, MachineAt(e, p), pids, wanted)
 			case usesBusyBox(e, p):
-				return s.busyBoxProxyFiles(e, p, pids)
+				return readBusyBoxProxyFiles(s, e, p, pids)
 			default:
-				out, err = searchProxies(pids, func(values []string) (Output, error) { return s.runInGuest(e, p, "proxy", "config", values...) })
+				out, err = searchProxies(pids, func(values []string) (Output, error) { return runInGuest(s, e, p, "proxy", "config", values...) })
 			}
 			return routes.Parse(out), err
 		})
@@ -50,9 +50,9 @@ func searchProxies(pids []string, send func(values []string) (Output, error)) ([
 	return filtered(out, err)
 }
 
-// containerProxyFiles lists the files first, so that no filter runs in vain or on a huge file.
-func (s *Session) containerProxyFiles(p Machine, pids []string, wanted map[procfs.PID][]routes.Filter) ([]byte, error) {
-	if err := s.lookInto(p); err != nil {
+// readContainerProxyFiles lists the files first, so that no filter runs in vain or on a huge file.
+func readContainerProxyFiles(s *Session, p Machine, pids []string, wanted map[procfs.PID][]routes.Filter) ([]byte, error) {
+	if err := lookInto(s, p); err != nil {
 		return nil, err
 	}
 	send := func(id string, pids []string) ([]byte, error) {
@@ -81,9 +81,9 @@ func (s *Session) containerProxyFiles(p Machine, pids []string, wanted map[procf
 	return slices.Concat(listing, slices.Concat(tokens...)), nil
 }
 
-// busyBoxProxyFiles is [Session.ProxyFiles] for a VM with BusyBox.
-func (s *Session) busyBoxProxyFiles(e *Entry, p *Place, pids []string) (map[procfs.PID]routes.Root, error) {
-	out, err := s.runInGuest(e, p, "busybox", "proxy-config", pids...)
+// readBusyBoxProxyFiles is [ReadProxyFiles] for a VM with BusyBox.
+func readBusyBoxProxyFiles(s *Session, e *Entry, p *Place, pids []string) (map[procfs.PID]routes.Root, error) {
+	out, err := runInGuest(s, e, p, "busybox", "proxy-config", pids...)
 	switch {
 	case err != nil:
 		return nil, err

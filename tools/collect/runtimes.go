@@ -4,20 +4,20 @@ import (
 	"pvelens/tools/parse"
 )
 
-// programs says which runtimes a place has that may be stopped. It starts none, and
+// readPrograms says which runtimes a place has that may be stopped. It starts none, and
 // mounts nothing.
-func (s *Session) programs(p *DockerPlace) (parse.Programs, error) {
+func readPrograms(s *Session, p *DockerPlace) (parse.Programs, error) {
 	switch p.Place.Type {
 	case "host":
 		return Hear(s, p.Entry, "host-programs", parse.RuntimePrograms)
 	case "lxc":
-		if err := s.lookInto(p.Machine); err != nil {
+		if err := lookInto(s, p.Machine); err != nil {
 			return parse.Programs{}, err
 		}
 		return Hear(s, p.Entry, "lxc-programs", parse.RuntimePrograms, p.seen.First, p.Vmid())
 	}
 	return Once(s, question{e: p.Entry, form: "programs", values: p.Vmid()}, func() (parse.Programs, error) {
-		out, err := s.runInVM(p.Machine, "qemu-programs", []string{p.Vmid()})
+		out, err := runInVM(s, p.Machine, "qemu-programs", []string{p.Vmid()})
 		if err != nil {
 			return parse.Programs{}, err
 		}

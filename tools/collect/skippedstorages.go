@@ -7,8 +7,8 @@ import (
 
 // reportSkipped names the backup storages that were too slow. They make the result incomplete if
 // they could change its verdict.
-func (s *Session) reportSkipped(v *model.Backups) {
-	focus := s.storageFocus()
+func reportSkipped(s *Session, v *model.Backups) {
+	focus := focusOf(s)
 	for _, src := range v.Sources {
 		if focus == nil || src.Problem.Cause != show.CauseNotInspectable {
 			continue

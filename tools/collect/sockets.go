@@ -10,9 +10,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// Sockets reads the network namespaces of a node and its running containers, by VMID. A container
+// ReadSockets reads the network namespaces of a node and its running containers, by VMID. A container
 // that could not be read is absent; see [ErrorFor].
-func (s *Session) Sockets(e *Entry) (map[int]*procfs.Network, error) {
+func ReadSockets(s *Session, e *Entry) (map[int]*procfs.Network, error) {
 	return readProcesses(s, e, "sockets", networksByPID, true)
 }
 
@@ -25,9 +25,9 @@ func networksByPID(out []byte) (map[string]*procfs.Network, []parse.Note, error)
 	return byPID, notes, err
 }
 
-// ContainerSockets reads the network namespaces of processes in Docker or Podman containers, from
+// ReadContainerSockets reads the network namespaces of processes in Docker or Podman containers, from
 // their Docker host or from the node of their LXC container. A process that has ended is absent.
-func (s *Session) ContainerSockets(e *Entry, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+func ReadContainerSockets(s *Session, e *Entry, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	id := show.Either(e.Role == allowlist.Docker, "host-container-sockets", "sockets")
 	return networksInBatches(pids, func(values []string) (procfs.Snapshot, error) { return Hear(s, e, id, procfs.Parse, values...) })
 }

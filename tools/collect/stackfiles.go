@@ -7,19 +7,19 @@ import (
 	"pvelens/tools/show"
 )
 
-// StackFiles returns the Compose files, volumes and images of a place that [Session.AskDocker] has
+// ReadStackFiles returns the Compose files, volumes and images of a place that [ReadContainers] has
 // read. Only a running Docker daemon of root has any. What cannot be read is unknown, and does not
 // make the result incomplete, unless a gate or sudo refuses the command. The error is for the caller
 // to report, and says that a command got no answer, or did not finish.
-func (s *Session) StackFiles(p *DockerPlace, patience Patience) (stackfiles.Machine, error) {
+func ReadStackFiles(s *Session, p *DockerPlace, patience Patience) (stackfiles.Machine, error) {
 	if !p.hasRootDocker() {
 		return stackfiles.Machine{}, nil
 	}
-	m, searchErr := s.searchDisks(p, usualSearch(p))
+	m, searchErr := searchDisks(s, p, usualSearch(p))
 	if m.IsCut && patience == WaitUntilSure {
-		m, searchErr = s.searchDisks(p, longSearch)
+		m, searchErr = searchDisks(s, p, longSearch)
 	}
-	objects, err := s.readObjects(p)
+	objects, err := readObjects(s, p)
 	m.Objects = objects
 	if err = cmp.Or(searchErr, err); IsUnrecorded(err) {
 		err = nil
@@ -30,28 +30,28 @@ func (s *Session) StackFiles(p *DockerPlace, patience Patience) (stackfiles.Mach
 	return m, err
 }
 
-// DockerObjects is the part of [Session.StackFiles] that Docker itself tells. The error says why
+// ReadDockerObjects is the part of [ReadStackFiles] that Docker itself tells. The error says why
 // something is unknown, and is for the caller to report.
-func (s *Session) DockerObjects(p *DockerPlace) (stackfiles.Objects, error) {
+func ReadDockerObjects(s *Session, p *DockerPlace) (stackfiles.Objects, error) {
 	if !p.hasRootDocker() {
 		return stackfiles.Objects{}, Errorf(show.Unsupported, "volumes and images are read only from root's running Docker").
 			WithCause(show.CauseNotInspectable)
 	}
-	return s.readObjects(p)
+	return readObjects(s, p)
 }
 
-// searchDisks is composeFiles with the further filesystems that hold a known stack.
-func (s *Session) searchDisks(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
-	m, err := s.composeFiles(p, limit)
-	m.Search = s.withStackMounts(p, m.Search, limit)
+// searchDisks is searchComposeFiles with the further filesystems that hold a known stack.
+func searchDisks(s *Session, p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
+	m, err := searchComposeFiles(s, p, limit)
+	m.Search = withStackMounts(s, p, m.Search, limit)
 	return m, err
 }
 
-// composeFiles has Docker's objects only for a VM.
-func (s *Session) composeFiles(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
+// searchComposeFiles has Docker's objects only for a VM.
+func searchComposeFiles(s *Session, p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
 	key := question{e: p.Entry, form: "compose files " + p.Place.Type, values: p.Vmid() + " " + limit.String()}
 	return cached(s, key, func() (stackfiles.Machine, error) {
-		out, err := s.runOnce(p.readAs(), "compose-files", []string{limit.String()})
+		out, err := runOnce(s, p.readAs(), "compose-files", []string{limit.String()})
 		if err != nil && AsError(err).Code == show.Timeout {
 			return cutSearch(), nil
 		}
@@ -63,13 +63,13 @@ func (s *Session) composeFiles(p *DockerPlace, limit searchLimit) (stackfiles.Ma
 	})
 }
 
-func (s *Session) readObjects(p *DockerPlace) (stackfiles.Objects, error) {
+func readObjects(s *Session, p *DockerPlace) (stackfiles.Objects, error) {
 	if p.isReadAsVM() {
-		if m, _ := s.composeFiles(p, usualSearch(p)); m.Images.IsKnown {
+		if m, _ := searchComposeFiles(s, p, usualSearch(p)); m.Images.IsKnown {
 			return m.Objects, nil
 		}
 	}
-	out, err := s.runOnce(p.readAs(), "docker-objects", nil)
+	out, err := runOnce(s, p.readAs(), "docker-objects", nil)
 	if err != nil {
 		return stackfiles.Objects{}, err
 	}

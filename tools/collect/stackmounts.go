@@ -12,19 +12,19 @@ import (
 
 // withStackMounts extends a search to the further filesystems of a guest that hold a known stack. Through
 // a guest agent, that would cost a round of its own.
-func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search, limit searchLimit) stackfiles.Search {
+func withStackMounts(s *Session, p *DockerPlace, search stackfiles.Search, limit searchLimit) stackfiles.Search {
 	const mostMounts = 3
 	if len(search.LocalMounts) == 0 || p.Guest == nil || p.Guest.Config == nil || p.fallback != nil || p.isReadAsVM() && p.Guest.route() == nil {
 		return search
 	}
-	files := s.knownComposeFiles(p)
+	files := knownComposeFiles(s, p)
 	mounts := show.Only(search.LocalMounts, func(mount string) bool {
 		holds := func(file string) bool { return strings.HasPrefix(file, mount+"/") }
 		return slices.ContainsFunc(files, holds) && mountValues(mount) != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)
 	})
 	mounts = mounts[:min(len(mounts), mostMounts)]
 	found := Each(mounts, func(mount string) stackfiles.Search {
-		out, err := s.runOnce(p.readAs(), "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
+		out, err := runOnce(s, p.readAs(), "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
 		if err != nil {
 			return stackfiles.Search{IsCut: !IsUnrecorded(err)}
 		}
@@ -36,13 +36,13 @@ func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search, limi
 	return search
 }
 
-func (s *Session) knownComposeFiles(p *DockerPlace) (files []string) {
+func knownComposeFiles(s *Session, p *DockerPlace) (files []string) {
 	for _, c := range p.listed {
 		if c.Compose != nil {
 			files = append(files, c.Compose.ConfigFiles...)
 		}
 	}
-	for _, stack := range s.SeenStacks(p) {
+	for _, stack := range LoadSeenStacks(s, p) {
 		files = append(files, stack.Files...)
 	}
 	return files

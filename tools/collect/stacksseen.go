@@ -11,9 +11,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// SeenStacks returns the stacks that calls have seen in root's Docker on a machine. It sends nothing.
-func (s *Session) SeenStacks(p *DockerPlace) []stackstate.Seen {
-	list := readList(s.seenFile(p))
+// LoadSeenStacks returns the stacks that calls have seen in root's Docker on a machine. It sends nothing.
+func LoadSeenStacks(s *Session, p *DockerPlace) []stackstate.Seen {
+	list := readList(seenFile(s, p))
 	return show.Each(list.Stacks, func(stack stackstate.Seen) stackstate.Seen {
 		for _, c := range list.Seen { // a call that only lists containers renews just these
 			if c.Stack == stack.Name && c.LastSeen.After(stack.LastSeen) {
@@ -25,17 +25,17 @@ func (s *Session) SeenStacks(p *DockerPlace) []stackstate.Seen {
 }
 
 // rememberStacks is for a place whose containers have been inspected.
-func (s *Session) rememberStacks(p *DockerPlace) {
+func rememberStacks(s *Session, p *DockerPlace) {
 	if p.ListsDocker() {
-		s.changeStacks(p, func(stacks []stackstate.Seen) []stackstate.Seen {
+		changeStacks(s, p, func(stacks []stackstate.Seen) []stackstate.Seen {
 			return stackstate.Learn(stacks, p.Containers, s.Begun.UTC().Truncate(time.Second))
 		})
 	}
 }
 
 // RememberStackFiles stores which stacks have lost their files, for the calls that cannot tell.
-func (s *Session) RememberStackFiles(p *DockerPlace, checked []stackstate.Seen) {
-	s.changeStacks(p, func(stacks []stackstate.Seen) []stackstate.Seen {
+func RememberStackFiles(s *Session, p *DockerPlace, checked []stackstate.Seen) {
+	changeStacks(s, p, func(stacks []stackstate.Seen) []stackstate.Seen {
 		return show.Each(stacks, func(stack stackstate.Seen) stackstate.Seen {
 			stack.FilesGone = model.ValueOr(model.Find(checked, func(c stackstate.Seen) bool { return c.Name == stack.Name }), stack).FilesGone
 			return stack
@@ -43,8 +43,8 @@ func (s *Session) RememberStackFiles(p *DockerPlace, checked []stackstate.Seen) 
 	})
 }
 
-func (s *Session) changeStacks(p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {
-	file := s.seenFile(p)
+func changeStacks(s *Session, p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {
+	file := seenFile(s, p)
 	if file == "" {
 		return
 	}
@@ -56,7 +56,7 @@ func (s *Session) changeStacks(p *DockerPlace, change func([]stackstate.Seen) []
 	}
 	if stacks := change(list.Stacks); !slices.EqualFunc(list.Stacks, stacks, isSame) {
 		list.Stacks = stacks
-		s.storeList(file, list)
+		storeList(s, file, list)
 	}
 }
 

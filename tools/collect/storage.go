@@ -10,11 +10,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// StorageView reads a cluster's storages, and the given kinds of component (see
+// ReadStorages reads a cluster's storages, and the given kinds of component (see
 // model.ComponentZPool) on the wanted nodes. It activates no storage, and starts Perl only
 // if .rrd has an unknown format.
-func (s *Session) StorageView(inv *Inventory, c *Cluster, wanted func(node string) bool, kinds ...string) model.StorageFacts {
-	s.OtherNumbers(c)
+func ReadStorages(s *Session, inv *Inventory, c *Cluster, wanted func(node string) bool, kinds ...string) model.StorageFacts {
+	ReadOtherNumbers(s, c)
 	v := model.StorageFacts{Name: inv.Label(c), State: c.State, Configs: c.Configs, Now: s.Judged}
 	if c.Cluster != nil {
 		v.Storages = c.Cluster.Storages
@@ -24,34 +24,34 @@ func (s *Session) StorageView(inv *Inventory, c *Cluster, wanted func(node strin
 		s.Incomplete()
 	}
 	nodes := show.Only(c.Nodes(), wanted)
-	v.Silent = By(nodes, func(node string) string { return s.staleStorages(c, node, v.LastReport(node)) })
+	v.Silent = By(nodes, func(node string) string { return missStaleStorages(s, c, node, v.LastReport(node)) })
 	v.Sites = By(nodes, func(node string) model.StorageSite {
-		e, why := s.EntryOf(c, node)
+		e, why := EntryOf(s, c, node)
 		if e == nil {
 			return model.StorageSite{Unread: map[string]string{model.ComponentNode: why}}
 		}
-		return s.storageSite(c, e, v.InactiveOn(node), kinds)
+		return readStorageSite(s, c, e, v.InactiveOn(node), kinds)
 	})
-	v.Resting = s.RestingStorages(inv, c)
+	v.Resting = FindRestingStorages(s, inv, c)
 	return v
 }
 
-// HostStorage reads the disks, pools and filesystems of a host without a readable
+// ReadHostStorage reads the disks, pools and filesystems of a host without a readable
 // storage.cfg: a backup server, or a node whose cluster filesystem is down.
-func (s *Session) HostStorage(e *Entry, kinds ...string) model.StorageSite {
+func ReadHostStorage(s *Session, e *Entry, kinds ...string) model.StorageSite {
 	if kinds == nil {
 		kinds = []string{model.ComponentZPool, model.ComponentDisk, model.ComponentFilesystem}
 	}
-	return s.storageSite(&Cluster{State: &parse.State{}}, e, nil, kinds)
+	return readStorageSite(s, &Cluster{State: &parse.State{}}, e, nil, kinds)
 }
 
-// staleStorages says why pvestatd's storage figures for a node are not current, or "".
-func (s *Session) staleStorages(c *Cluster, node string, lastReport int64) string {
+// missStaleStorages says why pvestatd's storage figures for a node are not current, or "".
+func missStaleStorages(s *Session, c *Cluster, node string, lastReport int64) string {
 	row, reported := c.State.RRD.Nodes[node]
 	if !reported && len(c.State.RRD.UnknownFamilies) > 0 {
 		return ""
 	}
-	if why := s.Unmeasured(Site{Cluster: c, Node: node}, "its storages were not checked"); why != "" {
+	if why := MissUnmeasured(s, Site{Cluster: c, Node: node}, "its storages were not checked"); why != "" {
 		return why
 	}
 	lag := model.ValueOr(row.Time, 0) - lastReport
@@ -63,9 +63,9 @@ func (s *Session) staleStorages(c *Cluster, node string, lastReport int64) strin
 	return err.Message
 }
 
-// storageSite reads the given kinds of component on one host, and why storages are inactive.
-func (s *Session) storageSite(c *Cluster, e *Entry, inactive, kinds []string) (site model.StorageSite) {
-	disks := OnceValues(func() ([]model.DiskFacts, string) { return s.disks(c, e, s.Miss) })
+// readStorageSite reads the given kinds of component on one host, and why storages are inactive.
+func readStorageSite(s *Session, c *Cluster, e *Entry, inactive, kinds []string) (site model.StorageSite) {
+	disks := OnceValues(func() ([]model.DiskFacts, string) { return readDisks(s, c, e, s.Miss) })
 	var noPools, noLVM, noDisks, noFS string
 	var jobs []func()
 	when := func(wanted bool, read func()) {
@@ -74,11 +74,11 @@ func (s *Session) storageSite(c *Cluster, e *Entry, inactive, kinds []string) (s
 		}
 	}
 	when(slices.Contains(kinds, model.ComponentZPool), func() { noPools = zpoolsOf(s, c, e, inactive, &site, disks) })
-	when(slices.Contains(kinds, model.ComponentThin) && s.LVMOn(c, e.Node(), e), func() {
+	when(slices.Contains(kinds, model.ComponentThin) && HasLVM(s, c, e.Node(), e), func() {
 		l := Tell(s, e, "lvs", parse.LVs)
 		site.LVM = l.Value
 		noLVM = l.Why
-		s.missFlaggedVolumes(e, l.Value.Flagged)
+		missFlaggedVolumes(s, e, l.Value.Flagged)
 	})
 	when(slices.Contains(kinds, model.ComponentDisk), func() { site.Disks, noDisks = disks() })
 	files := slices.Contains(kinds, model.ComponentFilesystem) || slices.Contains(kinds, model.ComponentSpace)
@@ -103,7 +103,7 @@ func (s *Session) storageSite(c *Cluster, e *Entry, inactive, kinds []string) (s
 }
 
 // missFlaggedVolumes keeps a state that no rule covers, such as a failed cache, from passing as healthy.
-func (s *Session) missFlaggedVolumes(e *Entry, flagged []parse.LogicalVolume) {
+func missFlaggedVolumes(s *Session, e *Entry, flagged []parse.LogicalVolume) {
 	if len(flagged) == 0 {
 		return
 	}
@@ -139,15 +139,15 @@ func zpoolsOf(s *Session, c *Cluster, e *Entry, inactive []string, v *model.Stor
 		v.Skipped = "not checked, because a pool's state is unreadable and zpool hangs on a suspended pool"
 		return ""
 	}
-	names := s.AwakePools(c, e.Node(), e, v.States, disks)
+	names := FindAwakePools(s, c, e.Node(), e, v.States, disks)
 	if len(names) < len(v.States) {
 		v.Skipped = "not checked, to avoid waking a disk"
-		defer s.recallPools(c, e, v, names)
+		defer recallPools(s, c, e, v, names)
 	}
 	if names == nil {
 		return ""
 	}
-	where := s.Zone(e)
+	where := ReadZone(s, e)
 	var pools Heard[[]parse.ZPool]
 	var sizes Heard[[]parse.ZPoolSize]
 	var datasets Heard[[]parse.Dataset]
@@ -160,7 +160,7 @@ func zpoolsOf(s *Session, c *Cluster, e *Entry, inactive []string, v *model.Stor
 	)
 	v.Pools, v.Sizes, v.Datasets, v.Skipped = pools.Value, sizes.Value, datasets.Value, cmp.Or(pools.Why, v.Skipped)
 	if len(names) == len(v.States) && len(names) > len(c.ZFSPools(e.Node())) {
-		s.rememberPools(c, e, names)
+		rememberPools(s, c, e, names)
 	}
 	for _, name := range names {
 		lacks := func(form string, read, told bool) {
@@ -175,27 +175,27 @@ func zpoolsOf(s *Session, c *Cluster, e *Entry, inactive []string, v *model.Stor
 	return ""
 }
 
-// LogicalVolumes reads a node's LVM volumes, and reports whether the list is complete. The
+// ReadLogicalVolumes reads a node's LVM volumes, and reports whether the list is complete. The
 // caller decides whether a failure is a problem.
-func (s *Session) LogicalVolumes(c *Cluster, e *Entry) (parse.LVM, bool) {
-	if !s.LVMOn(c, e.Node(), e) {
+func ReadLogicalVolumes(s *Session, c *Cluster, e *Entry) (parse.LVM, bool) {
+	if !HasLVM(s, c, e.Node(), e) {
 		return parse.LVM{}, false
 	}
 	volumes := Told(s, e, "lvs", parse.LVs, ignoreProblem)
 	return volumes.Value, volumes.Ok && !volumes.Lost
 }
 
-// Datasets is LogicalVolumes for the ZFS pools that hold a node's storages.
-func (s *Session) Datasets(c *Cluster, e *Entry) ([]parse.Dataset, bool) {
+// ReadDatasets is ReadLogicalVolumes for the ZFS pools that hold a node's storages.
+func ReadDatasets(s *Session, c *Cluster, e *Entry) ([]parse.Dataset, bool) {
 	states := Told(s, e, "zpool-state", parse.ReadPoolStates, ignoreProblem)
 	if !states.Ok || states.Lost || slices.Contains(slices.Collect(maps.Values(states.Value.ZFS)), "SUSPENDED") {
 		return nil, false
 	}
-	pools := s.AwakePools(c, e.Node(), e, states.Value.ZFS, func() ([]model.DiskFacts, string) {
+	pools := FindAwakePools(s, c, e.Node(), e, states.Value.ZFS, func() ([]model.DiskFacts, string) {
 		if !s.Whole {
 			return nil, ""
 		}
-		return s.disks(c, e, ignoreProblem) // the same pools as the scan, so one command serves both
+		return readDisks(s, c, e, ignoreProblem) // the same pools as the scan, so one command serves both
 	})
 	if pools == nil {
 		return nil, false

@@ -12,24 +12,24 @@ import (
 // ten seconds, so that reading its content then activates nothing new.
 const freshFor = time.Minute
 
-// Readable is who can be asked for a storage's content on a node; the error says why
+// ReachStorage is who can be asked for a storage's content on a node; the error says why
 // nobody can, or must be.
-func (s *Session) Readable(c *Cluster, st parse.StorageConfig, node string) (*Entry, error) {
+func ReachStorage(s *Session, c *Cluster, st parse.StorageConfig, node string) (*Entry, error) {
 	if model.Offline(c.State, node) {
 		if model.Quorate(c.State) {
 			return nil, NodeOffline(node)
 		}
 		return nil, Errorf(show.HostUnreachable, "the node's state is unknown without quorum").WithCause(show.CauseNoQuorum)
 	}
-	if err := s.Unreported(c, node); err != nil {
+	if err := CheckReporting(s, c, node); err != nil {
 		return nil, Errorf(show.HostUnreachable, "%s", err.Message).WithCause(show.CauseStaleStatus)
 	}
 	switch row := c.State.RRD.Storages[parse.StorageOn{Node: node, Storage: st.ID}]; {
 	case row == nil:
 		return nil, Errorf(show.HostUnreachable, "the storage is inactive").WithCause(show.CauseStorageInactive)
-	case row.Time == nil || s.Older(c, node, *row.Time, freshFor):
+	case row.Time == nil || IsOlder(s, c, node, *row.Time, freshFor):
 		err := Errorf(show.HostUnreachable, "pvestatd has not reported the storage for over a minute").WithCause(show.CauseStorageInactive)
-		if _, wholeNode := s.SampleAge(c, node); wholeNode {
+		if _, wholeNode := SampleAge(s, c, node); wholeNode {
 			err.Cause = show.CauseStaleStatus
 		}
 		return nil, err

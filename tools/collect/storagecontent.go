@@ -15,20 +15,20 @@ import (
 // maxNotesBytes is far more than the notes of a real storage take together.
 const maxNotesBytes = 4 << 20
 
-// contentOf lists a storage without starting Perl where that gives the same answer, and
+// readContent lists a storage without starting Perl where that gives the same answer, and
 // otherwise through pvesh. It keeps a costly listing for later calls.
-func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
+func readContent(s *Session, c *Cluster, e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
 	var kept *keptListing
 	l, begun := listing{c, e, node, st}, time.Now()
-	before, isListed := s.stateBefore(l), false
+	before, isListed := stateBefore(s, l), false
 	defer func() { l.memory().record(s.Reuse().CallNumber(), kept, isListed) }()
-	if err := s.cephBlocks(c, st); err != nil {
+	if err := checkCephAnswers(s, c, st); err != nil {
 		return parse.StorageContent{}, err
 	}
 	// A failed attempt is no problem of the result, because pvesh then answers.
 	direct := s.Isolated()
-	directory := direct.listDirectory(c, e, node, st)
-	content, ok := direct.directContent(c, e, node, st, directory)
+	directory := listDirectory(direct, c, e, node, st)
+	content, ok := readDirectContent(direct, c, e, node, st, directory)
 	if directory.hasOversizedNotes() {
 		// pvesh would load them too.
 		skipped := Errorf(show.Unsupported, "storage %s has more than %d MiB of backup notes, which were not read", show.ID(st.ID), maxNotesBytes>>20).
@@ -38,9 +38,9 @@ func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageC
 		}
 		s.Note(e.Name(), skipped)
 	}
-	isWorthKeeping := time.Since(begun) >= s.storagePatience()
+	isWorthKeeping := time.Since(begun) >= storagePatience(s)
 	if !ok {
-		listed, err := s.pveshContent(e, node, st)
+		listed, err := readPveshContent(s, e, node, st)
 		if err != nil {
 			return parse.StorageContent{}, err
 		}
@@ -54,11 +54,11 @@ func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageC
 	return content, nil
 }
 
-func (s *Session) pveshContent(e *Entry, node string, st parse.StorageConfig) (Heard[parse.StorageContent], error) {
-	if !s.wantsDisks(st) {
+func readPveshContent(s *Session, e *Entry, node string, st parse.StorageConfig) (Heard[parse.StorageContent], error) {
+	if !wantsDisks(s, st) {
 		return hear(s.Ctx, s, e, "backups", parse.Content, []string{node, st.ID})
 	}
-	if err := s.unsafeToList(e, st); err != nil {
+	if err := checkSafeToList(s, e, st); err != nil {
 		return Heard[parse.StorageContent]{}, err
 	}
 	return hear(s.Ctx, s, e, "content", parse.Content, []string{node, st.ID})
@@ -67,9 +67,9 @@ func (s *Session) pveshContent(e *Entry, node string, st parse.StorageConfig) (H
 // firstToNameDiskFormats is the first qemu-server that needs libpve-storage-perl 8.2.10.
 const firstToNameDiskFormats = "8.3.2"
 
-// unsafeToList keeps an older Proxmox from listing the disk files of VMs. It lets qemu-img guess their format,
+// checkSafeToList keeps an older Proxmox from listing the disk files of VMs. It lets qemu-img guess their format,
 // so a VM can write a header into its raw disk that makes root open a file of the node.
-func (s *Session) unsafeToList(e *Entry, st parse.StorageConfig) error {
+func checkSafeToList(s *Session, e *Entry, st parse.StorageConfig) error {
 	if !model.HoldsVMDiskFiles(st) {
 		return nil
 	}
@@ -82,22 +82,22 @@ func (s *Session) unsafeToList(e *Entry, st parse.StorageConfig) error {
 		WithHint("update the node, so that it has qemu-server %s or later", firstToNameDiskFormats)
 }
 
-func (s *Session) wantsDisks(st parse.StorageConfig) bool { return s.Whole && model.HoldsDisks(st) }
+func wantsDisks(s *Session, st parse.StorageConfig) bool { return s.Whole && model.HoldsDisks(st) }
 
-func (s *Session) directContent(c *Cluster, e *Entry, node string, st parse.StorageConfig, directory storageDirectory) (content parse.StorageContent, ok bool) {
-	wantDisks := s.wantsDisks(st)
+func readDirectContent(s *Session, c *Cluster, e *Entry, node string, st parse.StorageConfig, directory storageDirectory) (content parse.StorageContent, ok bool) {
+	wantDisks := wantsDisks(s, st)
 	switch {
 	case directory.files.Ok:
-		content, ok = s.directoryContent(e, st, directory, wantDisks)
+		content, ok = readDirectoryContent(s, e, st, directory, wantDisks)
 	case wantDisks && (st.Type == "lvm" || st.Type == "lvmthin"):
-		content.Volumes, ok = s.lvmVolumes(c, e, st)
+		content.Volumes, ok = readLVMVolumes(s, c, e, st)
 	case wantDisks && st.Type == "zfspool":
-		content.Volumes, ok = s.zfsVolumes(c, e, st)
+		content.Volumes, ok = readZFSVolumes(s, c, e, st)
 	}
 	if !ok || !wantDisks {
 		return content, ok
 	}
-	return content, c.Has(NeedConfigs) && s.configuredVolumes(c, st.ID).confirm(content.Volumes, node, st.Shared)
+	return content, c.Has(NeedConfigs) && configuredVolumes(s, c, st.ID).confirm(content.Volumes, node, st.Shared)
 }
 
 // A storageDirectory is the listing of a file-based storage, and how to read its notes.
@@ -110,13 +110,13 @@ type storageDirectory struct {
 func (d storageDirectory) hasOversizedNotes() bool { return d.files.Value.NotesExceed(maxNotesBytes) }
 
 // listDirectory returns the zero value for a storage that only Proxmox can list.
-func (s *Session) listDirectory(c *Cluster, e *Entry, node string, st parse.StorageConfig) storageDirectory {
+func listDirectory(s *Session, c *Cluster, e *Entry, node string, st parse.StorageConfig) storageDirectory {
 	switch directory := path.Clean(st.Path); {
 	case !slices.Contains([]string{"dir", "nfs", "cifs", "cephfs"}, st.Type), len(st.ContentDirs) > 0:
 	case directory == "/var/lib/vz":
 		return storageDirectory{Tell(s, e, "local-files", parse.ParseStorageFiles), "local-dump-notes", nil}
 	case directory == "/mnt/pve/"+st.ID:
-		mount := model.MountOf(s.Mounts(c, node), directory)
+		mount := model.MountOf(ReadMounts(s, c, node), directory)
 		needsMount := st.Type != "dir" || st.MustBeMounted != ""
 		if mount != nil && (!needsMount || mount.Target == directory) {
 			return storageDirectory{Tell(s, e, "storage-files", parse.ParseStorageFiles, st.ID), "storage-dump-notes", []string{st.ID}}
@@ -125,7 +125,7 @@ func (s *Session) listDirectory(c *Cluster, e *Entry, node string, st parse.Stor
 	return storageDirectory{}
 }
 
-func (s *Session) directoryContent(e *Entry, st parse.StorageConfig, directory storageDirectory, wantDisks bool) (content parse.StorageContent, ok bool) {
+func readDirectoryContent(s *Session, e *Entry, st parse.StorageConfig, directory storageDirectory, wantDisks bool) (content parse.StorageContent, ok bool) {
 	files := directory.files.Value
 	// Proxmox creates these directories when it activates the storage.
 	lacksDirectory := model.HoldsBackups(st) && !files.HasDump || wantDisks && !files.HasImages
@@ -145,20 +145,20 @@ func (s *Session) directoryContent(e *Entry, st parse.StorageConfig, directory s
 			return content, false
 		}
 	}
-	content.Archives = files.Archives(st.ID, notes.Value, s.namedZone(e))
+	content.Archives = files.Archives(st.ID, notes.Value, readNamedZone(s, e))
 	return content, true
 }
 
-// namedZone returns nil if only the node's current UTC offset is known.
-func (s *Session) namedZone(e *Entry) *time.Location {
-	if zone := s.Zone(e); strings.Contains(zone.String(), "/") {
+// readNamedZone returns nil if only the node's current UTC offset is known.
+func readNamedZone(s *Session, e *Entry) *time.Location {
+	if zone := ReadZone(s, e); strings.Contains(zone.String(), "/") {
 		return zone
 	}
 	return nil
 }
 
-func (s *Session) lvmVolumes(c *Cluster, e *Entry, st parse.StorageConfig) (volumes []parse.Volume, ok bool) {
-	lvm, complete := s.LogicalVolumes(c, e)
+func readLVMVolumes(s *Session, c *Cluster, e *Entry, st parse.StorageConfig) (volumes []parse.Volume, ok bool) {
+	lvm, complete := ReadLogicalVolumes(s, c, e)
 	for _, lv := range lvm.Volumes {
 		if lv.Group != st.VGName {
 			continue
@@ -171,8 +171,8 @@ func (s *Session) lvmVolumes(c *Cluster, e *Entry, st parse.StorageConfig) (volu
 	return volumes, ok && complete
 }
 
-func (s *Session) zfsVolumes(c *Cluster, e *Entry, st parse.StorageConfig) (volumes []parse.Volume, ok bool) {
-	datasets, complete := s.Datasets(c, e)
+func readZFSVolumes(s *Session, c *Cluster, e *Entry, st parse.StorageConfig) (volumes []parse.Volume, ok bool) {
+	datasets, complete := ReadDatasets(s, c, e)
 	for _, dataset := range datasets {
 		ok = ok || dataset.Name == st.Pool
 		name, isChild := strings.CutPrefix(dataset.Name, st.Pool+"/")
@@ -190,7 +190,7 @@ type volumeIndex struct {
 	attached map[string][]string
 }
 
-func (s *Session) configuredVolumes(c *Cluster, storage string) volumeIndex {
+func configuredVolumes(s *Session, c *Cluster, storage string) volumeIndex {
 	type key struct {
 		cluster *Cluster
 		storage string

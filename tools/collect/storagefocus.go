@@ -23,21 +23,21 @@ type storageFocusKey struct{}
 
 // FocusedOn is [Session.Isolated] for a question about a guest, which may be nil, and about some storages.
 // Other storages do not delay it: their listings can be reused, or skipped if they are slow.
-func (s *Session) FocusedOn(guest *Place, storages ...string) *Session {
-	outer := s.storageFocus()
-	return s.withFocus(&storageFocus{guest: guest, storages: storages, isService: outer != nil && outer.isService})
+func FocusedOn(s *Session, guest *Place, storages ...string) *Session {
+	outer := focusOf(s)
+	return withFocus(s, &storageFocus{guest: guest, storages: storages, isService: outer != nil && outer.isService})
 }
 
-// ForService is [Session.FocusedOn] for the question whether a service works, which no backup decides.
-func (s *Session) ForService() *Session { return s.withFocus(&storageFocus{isService: true}) }
+// ForService is [FocusedOn] for the question whether a service works, which no backup decides.
+func ForService(s *Session) *Session { return withFocus(s, &storageFocus{isService: true}) }
 
-func (s *Session) withFocus(focus *storageFocus) *Session {
+func withFocus(s *Session, focus *storageFocus) *Session {
 	view := s.Isolated()
 	view.Ctx = context.WithValue(s.Ctx, storageFocusKey{}, focus)
 	return view
 }
 
-func (s *Session) storageFocus() *storageFocus {
+func focusOf(s *Session) *storageFocus {
 	focus, _ := s.Ctx.Value(storageFocusKey{}).(*storageFocus)
 	return focus
 }
@@ -52,8 +52,8 @@ const (
 	askedStorage
 )
 
-func (s *Session) relevanceOf(c *Cluster, st parse.StorageConfig) storageRelevance {
-	focus := s.storageFocus()
+func relevanceOf(s *Session, c *Cluster, st parse.StorageConfig) storageRelevance {
+	focus := focusOf(s)
 	if focus == nil || s.Via != nil { // a recording needs every output
 		return askedStorage
 	}
@@ -65,7 +65,7 @@ func (s *Session) relevanceOf(c *Cluster, st parse.StorageConfig) storageRelevan
 		return unrelatedStorage
 	case guest.Config == nil:
 		return askedStorage
-	case s.wantsDisks(st) && slices.ContainsFunc(guest.Config.Current.Disks, func(d parse.GuestDisk) bool { return d.Storage == st.ID && d.Kind != parse.DiskCDROM }):
+	case wantsDisks(s, st) && slices.ContainsFunc(guest.Config.Current.Disks, func(d parse.GuestDisk) bool { return d.Storage == st.ID && d.Kind != parse.DiskCDROM }):
 		return diskStorage
 	case focus.isService:
 		return unrelatedStorage
@@ -116,44 +116,44 @@ type listing struct {
 	storage parse.StorageConfig
 }
 
-// focusedContent is contentOf, except that it can reuse an earlier call's listing, or skip a slow storage.
+// readFocusedContent is readContent, except that it can reuse an earlier call's listing, or skip a slow storage.
 // The error of a skipped storage is a limit.
-func (s *Session) focusedContent(l listing) (parse.StorageContent, error) {
-	if relevance := s.relevanceOf(l.cluster, l.storage); relevance != askedStorage {
-		if content, ok := s.reusableContent(l, relevance); ok {
+func readFocusedContent(s *Session, l listing) (parse.StorageContent, error) {
+	if relevance := relevanceOf(s, l.cluster, l.storage); relevance != askedStorage {
+		if content, ok := reusableContent(s, l, relevance); ok {
 			return content, nil
 		}
-		if relevance != diskStorage && !s.awaitListing(l, relevance) {
+		if relevance != diskStorage && !awaitListing(s, l, relevance) {
 			return parse.StorageContent{}, Errorf(show.Timeout, "storage %s is slow to respond and was not listed", show.ID(l.storage.ID)).
 				WithCause(show.CauseNotInspectable).
 				WithHint("storage_health shows its state")
 		}
 	}
-	return s.contentOf(l.cluster, l.entry, l.node, l.storage)
+	return readContent(s, l.cluster, l.entry, l.node, l.storage)
 }
 
 // storagePatience is how long a question waits for an unrelated storage.
-func (s *Session) storagePatience() time.Duration { return s.Profile.Deadline / 4 }
+func storagePatience(s *Session) time.Duration { return s.Profile.Deadline / 4 }
 
 // awaitListing brings a listing into the call's cache. It returns false if the call should go on without it.
-func (s *Session) awaitListing(l listing, relevance storageRelevance) bool {
+func awaitListing(s *Session, l listing, relevance storageRelevance) bool {
 	type key struct {
 		memory    *storageMemory
 		relevance storageRelevance
 		withDisks bool
 	}
 	memory := l.memory()
-	arrived, _ := cached(s, key{memory, relevance, s.wantsDisks(l.storage)}, func() (bool, error) {
+	arrived, _ := cached(s, key{memory, relevance, wantsDisks(s, l.storage)}, func() (bool, error) {
 		pace, isBusy := memory.status()
 		if pace == timedOut || pace == overdue && relevance == unrelatedStorage {
-			return !isBusy && s.retryListing(l), nil
+			return !isBusy && retryListing(s, l), nil
 		}
 		var limit <-chan time.Time
 		if relevance == unrelatedStorage {
-			limit = time.After(s.storagePatience())
+			limit = time.After(storagePatience(s))
 		}
 		select {
-		case <-s.listInBackground(l):
+		case <-listInBackground(s, l):
 			return true, nil
 		case <-limit:
 			memory.markOverdue()
@@ -165,10 +165,10 @@ func (s *Session) awaitListing(l listing, relevance storageRelevance) bool {
 
 // retryListing tries a slow storage again, and reports whether it answered at once. It waits briefly,
 // because a call that has been answered sends no further command.
-func (s *Session) retryListing(l listing) bool {
+func retryListing(s *Session, l listing) bool {
 	const headStart = 100 * time.Millisecond
 	select {
-	case <-s.listInBackground(l):
+	case <-listInBackground(s, l):
 		return true
 	case <-time.After(headStart):
 		return false
@@ -177,7 +177,7 @@ func (s *Session) retryListing(l listing) bool {
 
 // listInBackground starts a listing that may outlast the answer, for the benefit of later calls. The
 // command's own time limit ends it.
-func (s *Session) listInBackground(l listing) <-chan struct{} {
+func listInBackground(s *Session, l listing) <-chan struct{} {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(s.Ctx))
 	callCtx, view := s.Ctx, s.Isolated()
 	stop := context.AfterFunc(callCtx, func() {
@@ -195,7 +195,7 @@ func (s *Session) listInBackground(l listing) <-chan struct{} {
 		err := errCallOver
 		defer func() {
 			switch {
-			case err == nil || time.Since(begun) < view.storagePatience():
+			case err == nil || time.Since(begun) < storagePatience(view):
 				memory.end(responsive)
 			case AsError(err).Code == show.Timeout:
 				memory.end(timedOut)
@@ -204,7 +204,7 @@ func (s *Session) listInBackground(l listing) <-chan struct{} {
 			}
 		}()
 		defer logPanic()
-		_, err = view.contentOf(l.cluster, l.entry, l.node, l.storage)
+		_, err = readContent(view, l.cluster, l.entry, l.node, l.storage)
 	}()
 	return done
 }

@@ -9,17 +9,17 @@ import (
 	"pvelens/tools/show"
 )
 
-// Listed reads what a storage holds, once for all nodes that see the same: a folder can be
+// ListContent reads what a storage holds, once for all nodes that see the same: a folder can be
 // called shared and be another one on each node. Who wants its archives is told where they are
 // missed; who wants disks gives nil, and judges an empty folder by what should be in it.
-func (s *Session) Listed(c *Cluster, st parse.StorageConfig, missed func(why *Error)) []model.BackupSource {
+func ListContent(s *Session, c *Cluster, st parse.StorageConfig, missed func(why *Error)) []model.BackupSource {
 	var places [][]string // the nodes of each
 	for _, node := range c.Nodes() {
 		if !model.OnNode(st, node) {
 			continue
 		}
 		i := slices.IndexFunc(places, func(with []string) bool {
-			return st.Shared && !slices.ContainsFunc(with, func(other string) bool { return s.apart(c, st, other, node) })
+			return st.Shared && !slices.ContainsFunc(with, func(other string) bool { return areApart(s, c, st, other, node) })
 		})
 		if i < 0 {
 			i, places = len(places), append(places, nil)
@@ -29,23 +29,23 @@ func (s *Session) Listed(c *Cluster, st parse.StorageConfig, missed func(why *Er
 	return Each(places, func(nodes []string) model.BackupSource {
 		own := st
 		own.Shared = st.Shared && (len(nodes) > 1 || len(places) == 1)
-		return s.readOn(c, own, nodes, missed)
+		return readOn(s, c, own, nodes, missed)
 	})
 }
 
-// apart reports whether a shared folder is another one on two nodes, or may be because what
+// areApart reports whether a shared folder is another one on two nodes, or may be because what
 // one of them has mounted could not be read. Of a node that cannot be asked storage.cfg is
 // believed.
-func (s *Session) apart(c *Cluster, st parse.StorageConfig, a, b string) bool {
+func areApart(s *Session, c *Cluster, st parse.StorageConfig, a, b string) bool {
 	unread := func(node string) bool {
 		_, err := c.At(node)
-		return err == nil && s.Mounts(c, node) == nil
+		return err == nil && ReadMounts(s, c, node) == nil
 	}
-	return st.Type == "dir" && (unread(a) || unread(b) || s.PlaceOf(c, st, a).Same(s.PlaceOf(c, st, b)) == model.Other)
+	return st.Type == "dir" && (unread(a) || unread(b) || LocateStorage(s, c, st, a).Same(LocateStorage(s, c, st, b)) == model.Other)
 }
 
 // readOn reads a storage on the first of the nodes that answers.
-func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, missed func(why *Error)) model.BackupSource {
+func readOn(s *Session, c *Cluster, st parse.StorageConfig, nodes []string, missed func(why *Error)) model.BackupSource {
 	src := model.BackupSource{Storage: st.ID, Node: show.If(!st.Shared, nodes[0]), Shared: st.Shared}
 	why := Error{Node: src.Node, Hint: "list_storage shows the state of each storage"}
 	if len(nodes) == 1 {
@@ -53,7 +53,7 @@ func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, mis
 	}
 	asked := false // whoever was asked first has the word
 	for _, node := range nodes {
-		e, err := s.Readable(c, st, node)
+		e, err := ReachStorage(s, c, st, node)
 		if err != nil && !asked {
 			bad := AsError(err)
 			if why.Code == "" || why.Cause == show.CauseNodeOffline { // an online node knows better
@@ -65,10 +65,10 @@ func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, mis
 		if err != nil {
 			continue
 		}
-		content, err := s.focusedContent(listing{c, e, node, st})
+		content, err := readFocusedContent(s, listing{c, e, node, st})
 		// pvesh fails on an unmounted is_mountpoint storage, and lists nothing on any other.
 		suspect := err != nil && st.MustBeMounted != "" || err == nil && missed != nil && len(content.Archives) == 0
-		if suspect && model.LacksMount(st, s.Mounts(c, node)) {
+		if suspect && model.LacksMount(st, ReadMounts(s, c, node)) {
 			err = Errorf(show.HostUnreachable, "nothing is mounted at %s", show.ID(st.Path)).WithCause(show.CauseStorageInactive).WithHint("%s", why.Hint)
 		}
 		if err == nil {

@@ -41,35 +41,35 @@ func (l listing) sample() parse.RRDStorage {
 }
 
 // stateBefore returns a keptListing without content, or nil if no later call could use it.
-func (s *Session) stateBefore(l listing) *keptListing {
-	kept := &keptListing{hasDisks: s.wantsDisks(l.storage), readAt: time.Now(), config: l.storage, sample: l.sample()}
+func stateBefore(s *Session, l listing) *keptListing {
+	kept := &keptListing{hasDisks: wantsDisks(s, l.storage), readAt: time.Now(), config: l.storage, sample: l.sample()}
 	if s.IsMonitor() || s.Reuse().IsFollowUp() || kept.sample.Time == nil || kept.sample.Used == nil {
 		return nil
 	}
 	if kept.hasDisks {
-		kept.configured = s.configuredNames(l)
+		kept.configured = configuredNames(s, l)
 	}
 	return kept
 }
 
-func (s *Session) configuredNames(l listing) []string {
+func configuredNames(s *Session, l listing) []string {
 	type key struct {
 		cluster *Cluster
 		storage string
 	}
 	names, _ := cached(s, key{l.cluster, l.storage.ID}, func() ([]string, error) {
-		return slices.Sorted(maps.Keys(s.configuredVolumes(l.cluster, l.storage.ID).byName)), nil
+		return slices.Sorted(maps.Keys(configuredVolumes(s, l.cluster, l.storage.ID).byName)), nil
 	})
 	return names
 }
 
 // reusableContent returns an earlier call's listing if nothing suggests a change, and notes its age.
-func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ parse.StorageContent, ok bool) {
+func reusableContent(s *Session, l listing, relevance storageRelevance) (_ parse.StorageContent, ok bool) {
 	kept := l.memory().keptFor(s.Reuse().CallNumber())
 	if kept == nil || s.IsMonitor() {
 		return parse.StorageContent{}, false
 	}
-	own := s.storageFocus().archivesIn(kept.content)
+	own := focusOf(s).archivesIn(kept.content)
 	lifetime := followUpWithin
 	if relevance == unrelatedStorage && len(own) == 0 {
 		lifetime = unrelatedListingLifetime
@@ -78,10 +78,10 @@ func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ pars
 	switch {
 	case time.Since(kept.readAt) >= lifetime,
 		!reflect.DeepEqual(kept.config, l.storage),
-		s.wantsDisks(l.storage) && (!kept.hasDisks || !slices.Equal(kept.configured, s.configuredNames(l))),
-		quiet.hadTaskSince(l, *kept.sample.Time),
-		model.HoldsBackups(l.storage) && quiet.usageChanged(l, *kept.sample.Used, own),
-		relevance == diskStorage && !quiet.seesVolumes(l, kept.content.Volumes):
+		wantsDisks(s, l.storage) && (!kept.hasDisks || !slices.Equal(kept.configured, configuredNames(s, l))),
+		hadTaskSince(quiet, l, *kept.sample.Time),
+		model.HoldsBackups(l.storage) && hasUsageChanged(quiet, l, *kept.sample.Used, own),
+		relevance == diskStorage && !seesVolumes(quiet, l, kept.content.Volumes):
 		return parse.StorageContent{}, false
 	}
 	s.Reuse().NoteAge(kept.readAt)
@@ -89,7 +89,7 @@ func (s *Session) reusableContent(l listing, relevance storageRelevance) (_ pars
 }
 
 // hadTaskSince reports whether a task may have changed the storage since a time on its node's clock.
-func (s *Session) hadTaskSince(l listing, since int64) bool {
+func hadTaskSince(s *Session, l listing, since int64) bool {
 	nodes := []string{l.node}
 	if l.storage.Shared {
 		nodes = show.Only(l.cluster.Nodes(), func(node string) bool {
@@ -101,28 +101,28 @@ func (s *Session) hadTaskSince(l listing, since int64) bool {
 		if err != nil {
 			return true
 		}
-		log := s.Tasks(e)
+		log := ReadTasks(s, e)
 		return !log.Ok || log.Lost || slices.ContainsFunc(log.Value.Tasks, func(t parse.Task) bool {
 			return !slices.Contains(harmlessTasks, t.Type) && (t.Runs(l.cluster.Boot(node)) || model.ValueOr(t.End, 0) >= since)
 		})
 	}), true)
 }
 
-// usageChanged reports whether an archive may have been added or removed without a task. own are the subject's.
-func (s *Session) usageChanged(l listing, before int64, own []parse.Archive) bool {
+// hasUsageChanged reports whether an archive may have been added or removed without a task. own are the subject's.
+func hasUsageChanged(s *Session, l listing, before int64, own []parse.Archive) bool {
 	tolerance, used := int64(usageNoise), l.sample().Used
 	for _, archive := range own {
 		tolerance = min(tolerance, model.ValueOr(archive.Size, 0)/2)
 	}
 	if len(own) > 0 && l.storage.Type == "dir" {
-		used = s.currentUsage(l)
+		used = readCurrentUsage(s, l)
 	}
 	return used == nil || max(*used-before, before-*used) > tolerance
 }
 
-// currentUsage measures a directory's filesystem, because pvestatd's sample can be ten seconds old. It
+// readCurrentUsage measures a directory's filesystem, because pvestatd's sample can be ten seconds old. It
 // returns that sample for a share, and nil if it cannot tell.
-func (s *Session) currentUsage(l listing) *int64 {
+func readCurrentUsage(s *Session, l listing) *int64 {
 	ctx := s.Ctx
 	if !s.Whole { // nothing else needs df, which any filesystem can stall
 		var cancel context.CancelFunc
@@ -130,7 +130,7 @@ func (s *Session) currentUsage(l listing) *int64 {
 		defer cancel()
 	}
 	filesystems, err := hear(ctx, s, l.entry, "node-df", parse.DF, nil)
-	mount := model.MountOf(s.Mounts(l.cluster, l.node), l.storage.Path)
+	mount := model.MountOf(ReadMounts(s, l.cluster, l.node), l.storage.Path)
 	if err != nil || mount == nil {
 		return nil
 	}
@@ -141,10 +141,10 @@ func (s *Session) currentUsage(l listing) *int64 {
 }
 
 // seesVolumes reports whether a listing without Perl shows exactly these volumes now.
-func (s *Session) seesVolumes(l listing, volumes []parse.Volume) bool {
+func seesVolumes(s *Session, l listing, volumes []parse.Volume) bool {
 	names := func(of []parse.Volume) []string {
 		return slices.Sorted(slices.Values(show.Each(of, func(v parse.Volume) string { return v.Name })))
 	}
-	now, _ := s.directContent(l.cluster, l.entry, l.node, l.storage, s.listDirectory(l.cluster, l.entry, l.node, l.storage))
+	now, _ := readDirectContent(s, l.cluster, l.entry, l.node, l.storage, listDirectory(s, l.cluster, l.entry, l.node, l.storage))
 	return len(volumes) > 0 && slices.Equal(names(now.Volumes), names(volumes))
 }

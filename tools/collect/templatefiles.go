@@ -9,19 +9,19 @@ import (
 	"pvelens/tools/show"
 )
 
-// TemplateFiles lists the ISO images and container templates of a storage on a node where it is
+// ReadTemplateFiles lists the ISO images and container templates of a storage on a node where it is
 // active. With usePerl, Proxmox lists a storage whose directories cannot be read directly.
-func (s *Session) TemplateFiles(c *Cluster, node string, st parse.StorageConfig, usePerl bool) ([]parse.TemplateFile, error) {
-	e, err := s.Readable(c, st, node)
+func ReadTemplateFiles(s *Session, c *Cluster, node string, st parse.StorageConfig, usePerl bool) ([]parse.TemplateFile, error) {
+	e, err := ReachStorage(s, c, st, node)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.cephBlocks(c, st); err != nil {
+	if err := checkCephAnswers(s, c, st); err != nil {
 		return nil, err
 	}
-	files, err := s.templateDirectory(c, e, node, st)
+	files, err := readTemplateDirectory(s, c, e, node, st)
 	if err != nil && usePerl && AsError(err).Code != show.Timeout && CauseOf(err) != show.CauseStorageInactive {
-		if err := s.unsafeToList(e, st); err != nil {
+		if err := checkSafeToList(s, e, st); err != nil {
 			return nil, err
 		}
 		return Hear(s, e, "content", parse.TemplatesOfContent, node, st.ID)
@@ -29,8 +29,8 @@ func (s *Session) TemplateFiles(c *Cluster, node string, st parse.StorageConfig,
 	return files, err
 }
 
-// templateDirectory lists a storage with the standard layout.
-func (s *Session) templateDirectory(c *Cluster, e *Entry, node string, st parse.StorageConfig) ([]parse.TemplateFile, error) {
+// readTemplateDirectory lists a storage with the standard layout.
+func readTemplateDirectory(s *Session, c *Cluster, e *Entry, node string, st parse.StorageConfig) ([]parse.TemplateFile, error) {
 	unusual := Errorf(show.Unsupported, "only Proxmox can list its directories")
 	var listing parse.TemplateFiles
 	var err error
@@ -40,7 +40,7 @@ func (s *Session) templateDirectory(c *Cluster, e *Entry, node string, st parse.
 	case directory == "/var/lib/vz":
 		listing, err = Hear(s, e, "local-templates", parse.ParseTemplateFiles)
 	case directory == "/mnt/pve/"+st.ID:
-		mount := model.MountOf(s.Mounts(c, node), directory)
+		mount := model.MountOf(ReadMounts(s, c, node), directory)
 		needsMount := st.Type != "dir" && st.Type != "btrfs" || st.MustBeMounted != ""
 		if mount == nil || mount.Type == "autofs" || needsMount && mount.Target != directory {
 			return nil, Errorf(show.HostUnreachable, "it is not known to be mounted").WithCause(show.CauseStorageInactive)

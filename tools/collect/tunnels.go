@@ -11,33 +11,33 @@ import (
 	"pvelens/tools/show"
 )
 
-// Tunnels searches a guest, or with a nil p a Docker host, for cloudflared, and for its files below the roots
+// SearchTunnels searches a guest, or with a nil p a Docker host, for cloudflared, and for its files below the roots
 // of some of the machine's own processes. withLogs applies as far as logs may and can be read. Each call
 // reads again.
-func (s *Session) Tunnels(e *Entry, p *Place, roots []procfs.PID, withLogs bool) (cloudflared.Search, error) {
-	if host := s.logHost(p); withLogs && host != nil {
+func SearchTunnels(s *Session, e *Entry, p *Place, roots []procfs.PID, withLogs bool) (cloudflared.Search, error) {
+	if host := findLogHost(s, p); withLogs && host != nil {
 		e, p = host, nil
 	}
-	if withLogs && s.LogsAllowed(e, p) == nil {
+	if withLogs && CheckLogAccess(s, e, p) == nil {
 		// The gate may refuse them, and a large log may use up the time.
-		if found, err := s.Isolated().searchTunnels(e, p, roots, "lib"); err == nil || Unavailable(err) {
+		if found, err := searchTunnelsOnce(s.Isolated(), e, p, roots, "lib"); err == nil || Unavailable(err) {
 			return found, err
 		}
 	}
-	return s.searchTunnels(e, p, roots, "none")
+	return searchTunnelsOnce(s, e, p, roots, "none")
 }
 
-func (s *Session) searchTunnels(e *Entry, p *Place, roots []procfs.PID, logs string) (cloudflared.Search, error) {
+func searchTunnelsOnce(s *Session, e *Entry, p *Place, roots []procfs.PID, logs string) (cloudflared.Search, error) {
 	values := show.Each(roots, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })
 	values = append([]string{values[0], logs}, values[1:]...)
 	place := MachineAt(e, p)
 	if p != nil {
 		values = append([]string{place.Vmid()}, values...)
 	}
-	if err := s.prepareLogRead(place, LogFiles); err != nil { // shows its automounts
+	if err := prepareLogRead(s, place, LogFiles); err != nil { // shows its automounts
 		return cloudflared.Search{}, err
 	}
-	out, err := s.runForm(place, place.Kind()+"-cloudflared-state", values)
+	out, err := runForm(s, place, place.Kind()+"-cloudflared-state", values)
 	if errors.As(err, new(automountError)) {
 		return cloudflared.Search{}, NotInspectable("", AsError(err).Message)
 	}
@@ -52,11 +52,11 @@ func (s *Session) searchTunnels(e *Entry, p *Place, roots []procfs.PID, logs str
 	return cloudflared.Parse(out.Stdout), nil
 }
 
-// TunnelOrigins reads how the rules in the files below the root of a guest's process ask their origins.
-// It follows [Session.Tunnels], which has shown the guest's automounts.
-func (s *Session) TunnelOrigins(e *Entry, p *Place, root procfs.PID) (cloudflared.Search, error) {
+// ReadTunnelOrigins reads how the rules in the files below the root of a guest's process ask their origins.
+// It follows [SearchTunnels], which has shown the guest's automounts.
+func ReadTunnelOrigins(s *Session, e *Entry, p *Place, root procfs.PID) (cloudflared.Search, error) {
 	place := MachineAt(e, p)
-	out, err := s.runForm(place, place.Kind()+"-cloudflared-origins", []string{place.Vmid(), strconv.Itoa(int(root))})
+	out, err := runForm(s, place, place.Kind()+"-cloudflared-origins", []string{place.Vmid(), strconv.Itoa(int(root))})
 	if err != nil {
 		return cloudflared.Search{}, err
 	}

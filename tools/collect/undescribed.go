@@ -38,7 +38,7 @@ func undescribedText(containers []parse.Container) string {
 
 // missUndescribed makes a result incomplete if it lacks the ports and mounts of a stack, or if it is a scan.
 // A search for addresses judges by the containers' networks instead.
-func (s *Session) missUndescribed(p *DockerPlace) {
+func missUndescribed(s *Session, p *DockerPlace) {
 	if p.Undescribed == nil {
 		return
 	}

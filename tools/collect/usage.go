@@ -29,8 +29,8 @@ func readHistory[T any](s *Session, e *Entry, command, value string, parser func
 	return nil
 }
 
-// StorageHistories passes the history of each of a node's storages to use.
-func (s *Session) StorageHistories(at Site, use func(map[string]parse.StorageHistory)) error {
+// ReadStorageHistories passes the history of each of a node's storages to use.
+func ReadStorageHistories(s *Session, at Site, use func(map[string]parse.StorageHistory)) error {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return err
@@ -38,12 +38,12 @@ func (s *Session) StorageHistories(at Site, use func(map[string]parse.StorageHis
 	return readHistory(s, e, "storage-history", at.Node, parse.ReadStorageHistories, use)
 }
 
-// StorageTrends returns the growth of a node's storages by ID, reading them once per call.
-func (s *Session) StorageTrends(at Site) (map[string]model.StorageTrend, error) {
+// ReadStorageTrends returns the growth of a node's storages by ID, reading them once per call.
+func ReadStorageTrends(s *Session, at Site) (map[string]model.StorageTrend, error) {
 	type key Site
 	return Once(s, key(at), func() (map[string]model.StorageTrend, error) {
 		trends := map[string]model.StorageTrend{}
-		err := s.StorageHistories(at, func(histories map[string]parse.StorageHistory) {
+		err := ReadStorageHistories(s, at, func(histories map[string]parse.StorageHistory) {
 			for id, history := range histories {
 				trends[id] = model.StorageTrendOf(history, s.Judged)
 			}
@@ -52,8 +52,8 @@ func (s *Session) StorageTrends(at Site) (map[string]model.StorageTrend, error) 
 	})
 }
 
-// NodeHistory passes a node's history to use.
-func (s *Session) NodeHistory(at Site, use func(parse.RRDHistory)) error {
+// ReadNodeHistory passes a node's history to use.
+func ReadNodeHistory(s *Session, at Site, use func(parse.RRDHistory)) error {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return err
@@ -61,8 +61,8 @@ func (s *Session) NodeHistory(at Site, use func(parse.RRDHistory)) error {
 	return readHistory(s, e, "node-history", at.Node, parse.ReadRRDHistory, use)
 }
 
-// GuestHistory passes a guest's whole history to use, including its peaks.
-func (s *Session) GuestHistory(g *Place, use func(parse.RRDHistory)) error {
+// ReadGuestHistory passes a guest's whole history to use, including its peaks.
+func ReadGuestHistory(s *Session, g *Place, use func(parse.RRDHistory)) error {
 	return readHistory(s, historyHost(g), "guest-history", strconv.Itoa(g.VMID), parse.ReadRRDHistory, use)
 }
 
@@ -74,29 +74,29 @@ func historyHost(g *Place) *Entry {
 	return g.In.Server
 }
 
-// GuestLoads summarises each guest's history, and is nil for one that could not be read.
+// ReadGuestLoads summarises each guest's history, and is nil for one that could not be read.
 // For the last 30 days it reads only the start of each file.
-func (s *Session) GuestLoads(guests []*Place, period model.Period) []*model.GuestLoad {
+func ReadGuestLoads(s *Session, guests []*Place, period model.Period) []*model.GuestLoad {
 	withinMonth := period.From >= model.LastDays(s.Begun, 30).From
 	slots := make(chan struct{}, historyReads)
 	return Each(guests, func(g *Place) (load *model.GuestLoad) {
 		own := period
-		own.NotBefore = s.CreatedAt(g)
+		own.NotBefore = ReadCreationTime(s, g)
 		slots <- struct{}{}
 		defer func() { <-slots }()
 		use := func(history parse.RRDHistory) { load = new(model.LoadOf(history, own)) }
 		if withinMonth {
 			s.Miss(g.Node, readHistory(s, historyHost(g), "guest-history-month", strconv.Itoa(g.VMID), parse.ReadRRDMonth, use))
 		} else {
-			s.Miss(g.Node, s.GuestHistory(g, use))
+			s.Miss(g.Node, ReadGuestHistory(s, g, use))
 		}
 		return load
 	})
 }
 
-// CreatedAt returns when a VMID passed to its present guest, in Unix seconds, or 0 if neither
+// ReadCreationTime returns when a VMID passed to its present guest, in Unix seconds, or 0 if neither
 // the task logs nor its configuration show that. RRD files outlive their guests.
-func (s *Session) CreatedAt(g *Place) (unix int64) {
+func ReadCreationTime(s *Session, g *Place) (unix int64) {
 	type key struct{ cluster *Cluster }
 	created, _ := Once(s, key{g.In}, func() (map[int]time.Time, error) {
 		tasks := Each(g.In.Nodes(), func(node string) []parse.Task {
@@ -104,7 +104,7 @@ func (s *Session) CreatedAt(g *Place) (unix int64) {
 			if err != nil {
 				return nil
 			}
-			return s.Tasks(e).Value.Tasks
+			return ReadTasks(s, e).Value.Tasks
 		})
 		// A restore does not bring back the history from before the VMID was freed.
 		isRestore := func(t parse.Task) bool { return t.Type == "vzrestore" || t.Type == "qmrestore" }
@@ -120,20 +120,20 @@ func (s *Session) CreatedAt(g *Place) (unix int64) {
 	return unix
 }
 
-// SpaceUsers lists what takes up the space of an active storage.
-func (s *Session) SpaceUsers(c *Cluster, r model.Storage) ([]model.SpaceUser, error) {
+// ReadSpaceUsers lists what takes up the space of an active storage.
+func ReadSpaceUsers(s *Session, c *Cluster, r model.Storage) ([]model.SpaceUser, error) {
 	storage := *r.Config
-	e, err := s.Readable(c, storage, r.Node)
+	e, err := ReachStorage(s, c, storage, r.Node)
 	if err != nil {
 		return nil, err
 	}
 	switch storage.Type {
 	case "zfspool":
-		if datasets, ok := s.Datasets(c, e); ok {
+		if datasets, ok := ReadDatasets(s, c, e); ok {
 			return model.DatasetSpace(storage, datasets), nil
 		}
 	case "lvm", "lvmthin":
-		if volumes, ok := s.LogicalVolumes(c, e); ok {
+		if volumes, ok := ReadLogicalVolumes(s, c, e); ok {
 			return model.LVMSpace(storage, volumes), nil
 		}
 	default:
@@ -142,7 +142,7 @@ func (s *Session) SpaceUsers(c *Cluster, r model.Storage) ([]model.SpaceUser, er
 		}
 		withDisks := s.ForCheck()
 		withDisks.Whole = true
-		content, err := withDisks.contentOf(c, e, r.Node, storage)
+		content, err := readContent(withDisks, c, e, r.Node, storage)
 		return model.ContentSpace(storage, content), err
 	}
 	return nil, Errorf(show.Unsupported, "its volumes could not be listed").WithHint("storage_health shows why")

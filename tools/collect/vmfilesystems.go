@@ -12,25 +12,25 @@ import (
 
 // measureVM asks one source after another until nothing is unmeasured: the df of the survey, a df
 // that includes ZFS, and the agent itself, which needs no program but leaves out ZFS on Linux.
-func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
+func measureVM(s *Session, e *Entry, p *Place) (*parse.AgentFilesystems, error) {
 	if p.RunsWindows() {
-		return s.agentFilesystems(e, p)
+		return readAgentFilesystems(s, e, p)
 	}
 	var measured parse.AgentFilesystems
 	var mounts []parse.SystemMount
 	var err error
 	place := MachineAt(e, p)
 	if !s.Whole && !usesBusyBox(e, p) && p.Config.Current.OSType == "l26" {
-		measured, err = s.runDF(place)
+		measured, err = runDF(s, place)
 	}
 	if s.Whole || usesBusyBox(e, p) { // a scan makes this request anyway
-		measured, mounts, err = s.surveyedFilesystems(place)
+		measured, mounts, err = readSurveyedFilesystems(s, place)
 	}
 	if AgentTroubleOf(err) == parse.AgentSilent { // do not wait for a dead agent twice
 		return nil, err
 	}
 	if slices.ContainsFunc(unmeasured(measured, mounts), onlyDFMeasures) {
-		more, err := s.runDF(place)
+		more, err := runDF(s, place)
 		if err != nil && CauseOf(err) != show.CauseNotRecorded {
 			s.Tolerate(p.Node, Wrapf(err, "%s", p.Who()).About(p.Subject()))
 		}
@@ -38,7 +38,7 @@ func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error)
 	}
 	missing := unmeasured(measured, mounts)
 	if measured.Counted == 0 || slices.ContainsFunc(missing, func(m parse.SystemMount) bool { return !onlyDFMeasures(m) }) {
-		listed, err := s.agentFilesystems(e, p)
+		listed, err := readAgentFilesystems(s, e, p)
 		if err != nil {
 			return nil, err
 		}
@@ -50,11 +50,11 @@ func (s *Session) measureVM(e *Entry, p *Place) (*parse.AgentFilesystems, error)
 	return &measured, nil
 }
 
-// surveyedFilesystems returns what the search of a VM has measured, and its mount table.
-func (s *Session) surveyedFilesystems(p Machine) (measured parse.AgentFilesystems, _ []parse.SystemMount, _ error) {
-	_, err := s.vmRuntimes(p)
-	search, _ := s.searchVM(p) // the request is that of Runtimes
-	if df, isPart := s.takePart(p.Entry, agentFilesystemsCommand, []string{p.Vmid()}); isPart {
+// readSurveyedFilesystems returns what the search of a VM has measured, and its mount table.
+func readSurveyedFilesystems(s *Session, p Machine) (measured parse.AgentFilesystems, _ []parse.SystemMount, _ error) {
+	_, err := readVMRuntimes(s, p)
+	search, _ := searchVM(s, p) // the request is that of Runtimes
+	if df, isPart := takePart(s, p.Entry, agentFilesystemsCommand, []string{p.Vmid()}); isPart {
 		measured, _ = parse.FilesystemsOfDF(df.Stdout) // the caller looks for the root
 		s.Grades().Record(questionOf(p.Entry, agentFilesystemsCommand, []string{p.Guest.Node, fmt.Sprint(p.Guest.VMID)}), reply.Answered)
 	}
@@ -62,8 +62,8 @@ func (s *Session) surveyedFilesystems(p Machine) (measured parse.AgentFilesystem
 }
 
 // runDF measures nothing, and returns no error, if the VM lacks GNU df.
-func (s *Session) runDF(p Machine) (measured parse.AgentFilesystems, _ error) {
-	out, err := s.runInVM(p, dfCommand, []string{p.Vmid()})
+func runDF(s *Session, p Machine) (measured parse.AgentFilesystems, _ error) {
+	out, err := runInVM(s, p, dfCommand, []string{p.Vmid()})
 	if err != nil || noteBusyBox(p, out) || out.Exit == exitNotInstalled {
 		return measured, err
 	}
@@ -101,14 +101,14 @@ func unmeasured(measured parse.AgentFilesystems, mounts []parse.SystemMount) (mi
 	return missing
 }
 
-// agentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
+// checkAgentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
 // shutdowns still need it. With trustsProcess, an agent whose process runs is not asked.
-func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.Trouble {
+func checkAgentBesideSSH(s *Session, e *Entry, p *Place, trustsProcess bool) parse.Trouble {
 	if !p.HasAgent() || !p.Routes(s).ReadsOverSSH() {
 		return parse.NoTrouble
 	}
 	if trustsProcess {
-		search, _ := s.searchVM(MachineAt(e, p)) // after a failure, the agent is asked
+		search, _ := searchVM(s, MachineAt(e, p)) // after a failure, the agent is asked
 		for _, process := range search.proc.Processes {
 			if process.Name == "qemu-ga" {
 				return parse.NoTrouble

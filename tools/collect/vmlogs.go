@@ -32,24 +32,24 @@ type logOutput struct {
 var errNeedsFixedSize = errors.New("the command is not supported")
 
 // readVMLog falls back on the command with a fixed size, which is id.
-func (s *Session) readVMLog(p Machine, command LogCommand, id string, values []string) (logOutput, error) {
-	out, err := s.readLogTail(p, command, values)
+func readVMLog(s *Session, p Machine, command LogCommand, id string, values []string) (logOutput, error) {
+	out, err := readLogTail(s, p, command, values)
 	if err == nil && command == LogFiles {
-		return s.readPastAgentRequests(p, out), nil
+		return readPastAgentRequests(s, p, out), nil
 	}
 	if !errors.Is(err, errNeedsFixedSize) {
 		return out, err
 	}
-	whole, err := s.readLogInVM(p, id, values)
+	whole, err := readLogInVM(s, p, id, values)
 	return logOutput{Output: whole}, err
 }
 
 // readLogTail reads a tenth of the usual amount if that is too much, as with very long lines.
-func (s *Session) readLogTail(p Machine, command LogCommand, values []string) (logOutput, error) {
-	id, limits := s.tailCommand(p, command)
+func readLogTail(s *Session, p Machine, command LogCommand, values []string) (logOutput, error) {
+	id, limits := tailCommand(s, p, command)
 	out, err := logOutput{}, errNeedsFixedSize
 	for _, out.limit = range limits {
-		out.Output, err = s.readLogInVM(p, id, append(slices.Clone(values), strconv.Itoa(out.limit)))
+		out.Output, err = readLogInVM(s, p, id, append(slices.Clone(values), strconv.Itoa(out.limit)))
 		if !errors.Is(err, errReplyTooLarge) {
 			break
 		}
@@ -66,7 +66,7 @@ func (s *Session) readLogTail(p Machine, command LogCommand, values []string) (l
 }
 
 // tailCommand returns the command that takes a size, and the sizes to try. There may be none.
-func (s *Session) tailCommand(p Machine, command LogCommand) (id string, limits []int) {
+func tailCommand(s *Session, p Machine, command LogCommand) (id string, limits []int) {
 	lines := []int{1000, 100}
 	switch command {
 	case JournalLog:
@@ -75,11 +75,11 @@ func (s *Session) tailCommand(p Machine, command LogCommand) (id string, limits 
 		return "qemu-unit-journal-tail", lines
 	case LogFiles:
 		const longestKB, usualFiles = 65, 8
-		runtimes, _ := s.Runtimes(p) // prepareLogRead has reported a failure
+		runtimes, _ := ReadRuntimes(s, p) // prepareLogRead has reported a failure
 		kB := min(replyKB/(usualFiles+len(runtimes.Running)+podLogCount(runtimes)), longestKB)
 		return fileTailsCommand, []int{1000 * max(kB, 1), 1000 * max(kB/10, 1)}
 	case DockerLog:
-		if s.hasDockerUnit(p) {
+		if hasDockerUnit(s, p) {
 			return "qemu-docker-logs-tail", lines
 		}
 	}
@@ -91,7 +91,7 @@ var listedFile = regexp.MustCompile(`(?m)^\d+ (\d{1,15}) (/var/log/messages)?`)
 
 // readPastAgentRequests reads longer tails if the agent's notes of requests fill that of BusyBox's
 // syslog, and the reply has room. Unlike a journal, that file cannot be filtered in the VM.
-func (s *Session) readPastAgentRequests(p Machine, first logOutput) logOutput {
+func readPastAgentRequests(s *Session, p Machine, first logOutput) logOutput {
 	const wholeSyslog, manyRequests = 209_000, 50 // BusyBox rotates at 200 KiB
 	listing, tails, _ := bytes.Cut(first.Stdout, []byte("\n==> "))
 	var sizes []int
@@ -111,7 +111,7 @@ func (s *Session) readPastAgentRequests(p Machine, first logOutput) logOutput {
 		if total > 1000*replyKB {
 			continue
 		}
-		out, err := s.readLogInVM(p, fileTailsCommand, []string{p.Vmid(), strconv.Itoa(limit)})
+		out, err := readLogInVM(s, p, fileTailsCommand, []string{p.Vmid(), strconv.Itoa(limit)})
 		if err != nil {
 			return first // which says where it ends
 		}
@@ -135,21 +135,21 @@ func splitContainerOutput(out logOutput) logOutput {
 	return out
 }
 
-// PreviewLogFiles is [Session.ReadLog] for the files of a VM, for a diagnosis that does not yet know
+// PreviewLogFiles is [ReadLog] for the files of a VM, for a diagnosis that does not yet know
 // which logs it needs. A later ReadLog reads them again. ok is false after any failure.
-func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) {
+func PreviewLogFiles(s *Session, e *Entry, guest *Place) (_ LogReply, ok bool) {
 	place := MachineAt(e, guest)
-	if guest.Type != "qemu" || s.LogsAllowed(e, guest) != nil || s.logHost(guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
+	if guest.Type != "qemu" || CheckLogAccess(s, e, guest) != nil || findLogHost(s, guest) != nil || prepareLogRead(s, place, LogFiles) != nil {
 		return LogReply{}, false
 	}
 	out, err := Once(s, question{e: e, form: "preview of log files", values: place.Vmid()}, func() (logOutput, error) {
-		return s.readLogTail(place, LogFiles, []string{place.Vmid()})
+		return readLogTail(s, place, LogFiles, []string{place.Vmid()})
 	})
 	return LogReply{Stdout: out.Stdout, Limit: out.limit}, err == nil && !out.Truncated && logFailure(LogFiles, out.Output) == nil
 }
 
 // readLogInVM is runInVM for output that is of use even if it is cut.
-func (s *Session) readLogInVM(p Machine, id string, values []string) (Output, error) {
+func readLogInVM(s *Session, p Machine, id string, values []string) (Output, error) {
 	out, trouble, err := p.Guest.Routes(s).Ask(p.Entry, id, values...)
 	inner := Output{Form: out.Form, Root: true}
 	if err == nil {
@@ -162,7 +162,7 @@ func (s *Session) readLogInVM(p Machine, id string, values []string) (Output, er
 	case trouble == parse.NoProgram:
 		return inner, NotInspectable(p.Guest.Subject(), unsupportedOS)
 	case trouble != parse.NoTrouble:
-		return inner, s.agentLimit(p.Entry, p.Guest, agentTrouble(trouble, out))
+		return inner, classifyAgentError(s, p.Entry, p.Guest, agentTrouble(trouble, out))
 	}
 	inner.Result, err = unwrapLogReply(out.Stdout)
 	if err == nil && (inner.Exit == 124 || inner.Exit == 143) { // timeout of GNU and of BusyBox
@@ -182,14 +182,14 @@ func podLogCount(seen parse.Runtimes) int {
 }
 
 // readRootlessLog takes a UID and a container's ID after any VMID.
-func (s *Session) readRootlessLog(p Machine, values []string) (log logOutput, err error) {
+func readRootlessLog(s *Session, p Machine, values []string) (log logOutput, err error) {
 	id := p.Kind() + "-" + string(RootlessDockerLog)
 	withLines := func(lines string) []string { return append(slices.Clone(values), lines) }
 	if p.Kind() != "qemu" {
 		log.Output, err = s.Exec(s.Ctx, p.Entry, id, withLines("1000")...)
-	} else if log.Output, err = s.readLogInVM(p, id, withLines("1000")); err == errReplyTooLarge {
+	} else if log.Output, err = readLogInVM(s, p, id, withLines("1000")); err == errReplyTooLarge {
 		log.limit = 100
-		log.Output, err = s.readLogInVM(p, id, withLines("100"))
+		log.Output, err = readLogInVM(s, p, id, withLines("100"))
 	}
 	if err == nil {
 		log.Output, err = withoutUserName(log.Output)

@@ -13,14 +13,14 @@ const containerSocketsCommand = "qemu-container-sockets"
 
 // needsOnlyRuntimes reports whether a call can leave out a VM's processes when it looks for containers. A scan
 // reads them anyway, and a recording must hold the survey.
-func (s *Session) needsOnlyRuntimes(p *Place) bool {
+func needsOnlyRuntimes(s *Session, p *Place) bool {
 	return !s.Whole && s.Via == nil && p.Routes(s).ReadsOverSSH()
 }
 
-// vmContainerSockets is [Session.ContainerSockets] for the containers in a VM.
-func (s *Session) vmContainerSockets(p Machine, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+// readVMContainerSockets is [ReadContainerSockets] for the containers in a VM.
+func readVMContainerSockets(s *Session, p Machine, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	return networksInBatches(pids, func(values []string) (procfs.Snapshot, error) {
-		out, err := s.runInVM(p, containerSocketsCommand, slices.Concat([]string{p.Vmid()}, values))
+		out, err := runInVM(s, p, containerSocketsCommand, slices.Concat([]string{p.Vmid()}, values))
 		if err != nil {
 			return procfs.Snapshot{}, err
 		}

@@ -2,15 +2,15 @@ package collect
 
 import "pvelens/tools/parse"
 
-// VMPoolStates returns the states of the ZFS pools, md arrays and Btrfs filesystems of a running
+// ReadVMPoolStates returns the states of the ZFS pools, md arrays and Btrfs filesystems of a running
 // VM that is known to have some.
-func (s *Session) VMPoolStates(e *Entry, p *Place) (parse.PoolStates, error) {
+func ReadVMPoolStates(s *Session, e *Entry, p *Place) (parse.PoolStates, error) {
 	const noSuchFile = 2 // few machines have all three kinds
 	place := MachineAt(e, p)
-	out, err := s.runInVM(place, "qemu-pool-state", []string{place.Vmid()})
+	out, err := runInVM(s, place, "qemu-pool-state", []string{place.Vmid()})
 	switch {
 	case err != nil:
-		return parse.PoolStates{}, s.agentLimit(e, p, err)
+		return parse.PoolStates{}, classifyAgentError(s, e, p, err)
 	case out.Exit > noSuchFile:
 		return parse.PoolStates{}, failureOf(out)
 	case len(out.Stdout) == 0: // BusyBox's grep, or a kernel without these files

@@ -12,12 +12,12 @@ import (
 	"pvelens/transport"
 )
 
-func (s *Session) runInVM(p Machine, form string, values []string) (Output, error) {
-	s.awaitCheckup(p, form)
-	out, isPart := s.takePart(p.Entry, form, values)
+func runInVM(s *Session, p Machine, form string, values []string) (Output, error) {
+	awaitCheckup(s, p, form)
+	out, isPart := takePart(s, p.Entry, form, values)
 	var err error
 	if !isPart {
-		out, err = s.unwrapAgentReply(p, form, values)
+		out, err = unwrapAgentReply(s, p, form, values)
 	}
 	if q := questionOf(p.Entry, form, values); err != nil {
 		s.Grades().RecordOutput(q, out, err)
@@ -27,8 +27,8 @@ func (s *Session) runInVM(p Machine, form string, values []string) (Output, erro
 	return out, err
 }
 
-func (s *Session) unwrapAgentReply(p Machine, form string, values []string) (Output, error) {
-	out, trouble, err := s.askVM(p.Entry, p.Guest, form, values...)
+func unwrapAgentReply(s *Session, p Machine, form string, values []string) (Output, error) {
+	out, trouble, err := askVM(s, p.Entry, p.Guest, form, values...)
 	if err == nil {
 		err = slowCommandError(out)
 	}
@@ -91,8 +91,8 @@ func agentTrouble(t parse.Trouble, out Output) error {
 	return agentFailure{v, t}
 }
 
-// agentLimit turns a failed agent request into a permanent limit where a retry cannot help.
-func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
+// classifyAgentError turns a failed agent request into a permanent limit where a retry cannot help.
+func classifyAgentError(s *Session, e *Entry, p *Place, err error) error {
 	switch AgentTroubleOf(err) {
 	case parse.AgentSilent:
 		if p.Routes(s).AgentWorked(e) {
@@ -113,29 +113,29 @@ func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
 	return wrapped
 }
 
-// VMFilesystems measures a VM's filesystems once per call. The trouble is that of its agent;
+// ReadVMFilesystems measures a VM's filesystems once per call. The trouble is that of its agent;
 // the error says whether that is a limit or a failure.
-func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble, error) {
+func ReadVMFilesystems(s *Session, e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble, error) {
 	if _, reason := p.Unreadable(); reason != "" {
 		return nil, parse.NoTrouble, NotInspectable(p.Subject(), reason)
 	}
 	filesystems, err := Once(s, question{e: e, form: "agent filesystems", values: p.Subject()}, func() (*parse.AgentFilesystems, error) {
-		return s.measureVM(e, p)
+		return measureVM(s, e, p)
 	})
 	if errors.Is(err, transport.ErrNotRecorded) {
 		return nil, parse.OtherTrouble, notRecorded(agentFilesystemsCommand)
 	}
 	if err != nil {
-		return nil, AgentTroubleOf(err), s.agentLimit(e, p, err)
+		return nil, AgentTroubleOf(err), classifyAgentError(s, e, p, err)
 	}
-	trouble := s.agentBesideSSH(e, p, s.Whole)
+	trouble := checkAgentBesideSSH(s, e, p, s.Whole)
 	if trouble == parse.NoTrouble && p.HasAgent() {
 		p.Routes(s).RememberAgent()
 	}
 	return filesystems, trouble, nil
 }
 
-func (s *Session) agentFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
+func readAgentFilesystems(s *Session, e *Entry, p *Place) (*parse.AgentFilesystems, error) {
 	const command = agentFilesystemsCommand
 	out, trouble, err := p.Routes(s).Ask(e, command, p.Node, fmt.Sprint(p.VMID))
 	switch {

@@ -13,7 +13,7 @@ import (
 // A call declares those reads beforehand, and they run beside the inspection. They only fill the session's
 // cache, where the code that uses them finds the reply or waits for it. So they change no result.
 
-// A listedRead is declared by [Session.WhenListed].
+// A listedRead is declared by [WhenListed].
 type listedRead struct {
 	ctx      context.Context
 	isWanted func(*DockerPlace) bool
@@ -27,12 +27,12 @@ type listedReads struct {
 	declared []*listedRead
 }
 
-// WhenListed makes [Session.AskDocker], in any view of the call, start read for each wanted machine as soon
+// WhenListed makes [ReadContainers], in any view of the call, start read for each wanted machine as soon
 // as its runtimes have listed their containers. read gets copies of their places, which may lack the details
 // of containers, and a view whose problems are dropped. It must send only what the call will need, and only
 // through the session's cache. wait ends the declaration, and returns when all its reads have ended.
-func (s *Session) WhenListed(isWanted func(*DockerPlace) bool, read func(view *Session, runtimes []*DockerPlace)) (wait func()) {
-	s.Declare(EarlyInspection)
+func WhenListed(s *Session, isWanted func(*DockerPlace) bool, read func(view *Session, runtimes []*DockerPlace)) (wait func()) {
+	Declare(s, EarlyInspection)
 	all, own := Kept[listedReads](s.CallMemory()), &listedRead{ctx: s.Ctx, isWanted: isWanted, read: read}
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -46,7 +46,7 @@ func (s *Session) WhenListed(isWanted func(*DockerPlace) bool, read func(view *S
 }
 
 // startListedReads does not wait, so that a read that hangs delays only those who need it.
-func (s *Session) startListedReads(runtimes []*DockerPlace) {
+func startListedReads(s *Session, runtimes []*DockerPlace) {
 	all := Kept[listedReads](s.CallMemory())
 	all.mu.Lock()
 	defer all.mu.Unlock()

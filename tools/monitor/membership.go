@@ -57,7 +57,7 @@ func membershipOf(s *collect.Session, inv *collect.Inventory, at time.Time, last
 		if len(inv.Clusters) > 0 {
 			name = e.Name()
 		}
-		if (len(inv.Clusters) == 0 || slices.Contains(inv.Unplaced, e)) && s.IsDown(e) {
+		if (len(inv.Clusters) == 0 || slices.Contains(inv.Unplaced, e)) && collect.IsDown(s, e) {
 			now.absent[uptime.FindingID{Code: history.UnreachableCode, Subject: model.HostSubject(name)}] = recallNode(lastState(), e)
 		}
 	}
@@ -121,7 +121,7 @@ func (ms *membership) judgeAbsent(s *collect.Session, j judge.Judge, inv *collec
 	for _, c := range inv.Clusters {
 		if slices.ContainsFunc(c.Nodes(), func(name string) bool { return model.Offline(c.State, name) }) {
 			facts := model.ClusterFacts{Display: c.Name, Cluster: c.View(inv), Now: s.Judged}
-			facts.Corosync, facts.Quorum = s.QuorumOf(c)
+			facts.Corosync, facts.Quorum = collect.ReadQuorum(s, c)
 			_, own := j.ClusterHealthOf(facts, true)
 			found = append(found, own...)
 		}

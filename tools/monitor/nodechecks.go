@@ -84,7 +84,7 @@ func (m *monitor) checkNodes(details collect.Need) {
 			j.fleet.Connections.ResetBackoff()
 		}
 		j.withSession(j.ctx, func(s *collect.Session) {
-			inv, _ := s.InventoryIfAny(details) // without one, all destinations are absent
+			inv, _ := collect.ReadInventoryIfAny(s, details) // without one, all destinations are absent
 			inv = cmp.Or(inv, &collect.Inventory{})
 			now := membershipOf(s, inv, began, sync.OnceValue(history.Folder(j.fleet.History).Last))
 			if awaitsSSH {

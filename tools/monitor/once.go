@@ -93,7 +93,7 @@ func (w Watcher) explainNews(s *collect.Session, findings []judge.Finding, readi
 		return alert == nil || alert.Diagnosis().Early || alert.Diagnosis().Cause != r.site.Cause
 	}
 	for _, alike := range groupAlike(findings, readings) {
-		if s.Last() == nil && len(s.Nodes) > 0 || !slices.ContainsFunc(alike, isNews) {
+		if collect.LastInventory(s) == nil && len(s.Nodes) > 0 || !slices.ContainsFunc(alike, isNews) {
 			continue
 		}
 		for _, r := range w.explain(asking, alike) {

@@ -52,8 +52,8 @@ type paths struct {
 // openPaths returns nil if no node answers.
 func openPaths(s *collect.Session) *paths {
 	s.Whole = true
-	inv, err := s.InventoryIfAny(scan.Needs)
-	if err != nil && len(s.DockerHosts()) == 0 {
+	inv, err := collect.ReadInventoryIfAny(s, scan.Needs)
+	if err != nil && len(collect.DockerHosts(s)) == 0 {
 		return nil
 	}
 	inv = cmp.Or(inv, &collect.Inventory{})

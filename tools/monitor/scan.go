@@ -86,7 +86,7 @@ func mayPassAtOnce(p history.Piece) bool {
 func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, error) {
 	out := &scanned{began: time.Now(), undecided: map[uptime.FindingID]bool{}}
 	look, observed, err := w.Tools.Scan(ctx, w.Env, w.Profile, deep, func(s *collect.Session, result *scan.Result) {
-		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && s.Probing()
+		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && collect.AreProbesOn(s)
 		out.isCutOff = slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Code == sitesUnreachableCode })
 		if result.Plan != nil {
 			out.sites, out.retired = result.Plan.Distinct(), result.Plan.Retired()

@@ -98,7 +98,7 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 				plan, out.sites, out.isPartial = nil, nil, true
 			}
 			if own = (sitesOfScan{sightings: j.patrol.Adopt(plan)}); plan != nil {
-				own.inv = cmp.Or(s.Last(), &collect.Inventory{})
+				own.inv = cmp.Or(collect.LastInventory(s), &collect.Inventory{})
 			}
 		}
 		found, err := j.scanWithRetry(j.ctx, j.fleet, request)
@@ -122,8 +122,8 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 func (j job) hasLostNodes(sites []*uptime.Site) (isLost bool) {
 	if slices.ContainsFunc(sites, func(site *uptime.Site) bool { return site.Watched && site.Front.Skip != "" && !site.IsHalted() }) {
 		j.withSession(j.ctx, func(s *collect.Session) {
-			_, err := s.InventoryIfAny(0)
-			isLost = err != nil && len(s.Nodes) > 0 && len(s.DockerHosts()) == 0
+			_, err := collect.ReadInventoryIfAny(s, 0)
+			isLost = err != nil && len(s.Nodes) > 0 && len(collect.DockerHosts(s)) == 0
 		})
 	}
 	return isLost
@@ -229,7 +229,7 @@ func (m *monitor) glanceNow() {
 			return
 		}
 		j.withSession(j.ctx, func(s *collect.Session) {
-			inv, _ := s.InventoryIfAny(collect.NeedConfigs) // its absence is a change
+			inv, _ := collect.ReadInventoryIfAny(s, collect.NeedConfigs) // its absence is a change
 			if verdict = processes.Look(s, inv); verdict == glance.Same && (inv != nil || len(s.Nodes) == 0) {
 				j.patrol.Renew(s, inv)
 			}

@@ -21,7 +21,7 @@ func (m *monitor) changedSites() (record *history.Look) {
 	m.readPauses()
 	m.forgetResolvedCauses()
 	m.withSession(m.awake, func(s *collect.Session) {
-		s.Recall(cmp.Or(m.inv, &collect.Inventory{})) // which says whom the owner has ignored or accepted
+		collect.Recall(s, cmp.Or(m.inv, &collect.Inventory{})) // which says whom the owner has ignored or accepted
 		j := m.Tools.Judge(s)
 		down, reports, causes := m.outages(j)
 		sites := m.circumstances(j)

@@ -39,7 +39,7 @@ func (m *monitor) checkStoppedGuests() {
 	m.scanningSince = m.now
 	m.start(m.awake, func(j job) {
 		j.withSession(j.ctx, func(s *collect.Session) {
-			inv, _ := s.InventoryIfAny(0) // the next glance notices a node that does not answer
+			inv, _ := collect.ReadInventoryIfAny(s, 0) // the next glance notices a node that does not answer
 			for subject, guest := range sites.Guests(s, cmp.Or(inv, &collect.Inventory{})) {
 				if !recent[subject].IsZero() && guest.Status == model.Running {
 					j.apply(func() { m.scanAt = m.now })

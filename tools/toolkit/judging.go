@@ -17,14 +17,15 @@ import (
 
 // JudgeOf returns a judge with the profile's thresholds and ignore rules, and what a person has accepted.
 func JudgeOf(s *collect.Session) judge.Judge {
-	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Home: s.Home, Accepted: acceptedOf(s), New: newOf(s)}
+	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Accepted: acceptedOf(s), New: newOf(s)}
+	j.Home = func(cluster string, vmid int) (string, string) { return collect.FindHome(s, cluster, vmid) }
 	j.GuestLabel = guestLabelOf(s)
 	j.Login, j.VMLogin = loginOf(s), vmLoginOf(s)
 	j.IgnoresForGuest = func(code, subject string) bool {
-		return s.IgnoresForGuest(code, subject) || ignoresAsHost(s, code, subject)
+		return collect.IgnoresForGuest(s, code, subject) || ignoresAsHost(s, code, subject)
 	}
 	j.Now = s.Judged
-	j.AnyNode = s.AnyNode
+	j.AnyNode = func(cluster string) string { return collect.AnsweringNode(s, cluster) }
 	j.Flags = ProfileFlags(s)
 	j.ToolCall = ToolCallOf(s)
 	if !s.Profile.Logs.Any() {
@@ -40,7 +41,7 @@ func JudgeOf(s *collect.Session) judge.Judge {
 func ignoresAsHost(s *collect.Session, code, subject string) bool {
 	return slices.ContainsFunc(s.Profile.Ignore, func(entry string) bool {
 		name, isOfCode := strings.CutPrefix(entry, code+":")
-		return isOfCode && slices.ContainsFunc(s.Last().FormerNames().AsHost(subject), func(former string) bool { return judge.IgnoreCovers(name, former) })
+		return isOfCode && slices.ContainsFunc(collect.LastInventory(s).FormerNames().AsHost(subject), func(former string) bool { return judge.IgnoreCovers(name, former) })
 	})
 }
 
@@ -49,7 +50,7 @@ func newOf(s *collect.Session) func(string, int) *time.Time {
 	type key struct{}
 	return func(cluster string, vmid int) *time.Time {
 		last, _ := collect.Once(s, key{}, func() (*history.Look, error) { return history.Folder(s.History).Last(), nil })
-		inv := s.Last()
+		inv := collect.LastInventory(s)
 		if last == nil || inv == nil {
 			return nil
 		}
@@ -68,7 +69,7 @@ func acceptedOf(s *collect.Session) func(*judge.Finding) string {
 		return nil
 	}
 	return func(f *judge.Finding) string {
-		inv := s.Last()
+		inv := collect.LastInventory(s)
 		if inv == nil {
 			return "" // nobody knows whose it is
 		}
@@ -100,7 +101,7 @@ func NamesIn(inv *collect.Inventory) map[string]string {
 func guestLabelOf(s *collect.Session) func(subject string) string {
 	type key struct{ inv *collect.Inventory }
 	return func(subject string) string {
-		inv := s.Last()
+		inv := collect.LastInventory(s)
 		labels, _ := collect.Once(s, key{inv}, func() (map[string]string, error) {
 			return judge.GuestLabels(InventoryGuests(inv)), nil
 		})

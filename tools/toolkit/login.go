@@ -13,7 +13,7 @@ import (
 func loginOf(s *collect.Session) func(cluster, host string) judge.Login {
 	return func(cluster, name string) judge.Login {
 		become := allowlist.Become(s.Profile.Become)
-		entry := s.Destination(cluster, name)
+		entry := collect.FindDestination(s, cluster, name)
 		if entry == nil || become == allowlist.ViaGate {
 			return judge.Login{}
 		}
@@ -40,7 +40,7 @@ func loginOf(s *collect.Session) func(cluster, host string) judge.Login {
 // vmLoginOf is loginOf for the VMs that have an SSH login of their own.
 func vmLoginOf(s *collect.Session) func(subject string) (string, judge.Login) {
 	return func(subject string) (string, judge.Login) {
-		host := s.OwnerLogin(subject)
+		host := collect.FindOwnerLogin(s, subject)
 		if host == nil {
 			return "", judge.Login{}
 		}

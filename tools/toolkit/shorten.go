@@ -45,7 +45,7 @@ func inShort(s *collect.Session, p sizePolicy, r show.Tabler) string {
 	if f, ok := r.(judged); ok && !optional(p.StatesUrgent, r) {
 		found, room := f.Judged(), mostInShort-len(text)
 		if len(found) > 0 && found[0].Severity != judge.Info && room > 80 { // else no sentence fits
-			names := judge.GuestLabels(InventoryGuests(s.Last()))
+			names := judge.GuestLabels(InventoryGuests(collect.LastInventory(s)))
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}

@@ -128,7 +128,7 @@ func Define[In Input, R show.Tabler](name, title, description string, p Policy[I
 		q := request{
 			args: any(&in).(Input), view: view, hasLimit: givesLimit(raw), limit: defaultRows,
 			run: func(s *collect.Session) (show.Tabler, error) {
-				s.Declare(p.EarlyReads...)
+				collect.Declare(s, p.EarlyReads...)
 				return run(s, in)
 			},
 		}
@@ -229,7 +229,7 @@ func With[In, First, R any](read func(*collect.Session) (First, error), run func
 
 // Inventory reads the clusters' files for [With].
 func Inventory(need collect.Need) func(*collect.Session) (*collect.Inventory, error) {
-	return func(s *collect.Session) (*collect.Inventory, error) { return s.Inventory(need) }
+	return func(s *collect.Session) (*collect.Inventory, error) { return collect.ReadInventory(s, need) }
 }
 
 // afterwards is how long an answer may be worked on when the call's time is over.

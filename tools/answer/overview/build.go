@@ -38,7 +38,7 @@ func Build(s *collect.Session, result *scan.Result, hosts []services.Host, statu
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
 	model := b.model(status)
-	if !s.Probing() {
+	if !collect.AreProbesOn(s) {
 		model.WatchedSites = b.countUnprobedSites()
 	}
 	return model

@@ -192,7 +192,7 @@ func (b *builder) addGuestDetails(d *description.Details, p *collect.Place, list
 	}
 	d.Addresses, d.AddressAgeS, d.AddressNote = listed.Addresses, listed.AgeS, listed.Note()
 	if node, err := p.In.At(p.Node); err == nil && wasScanned && p.Type == "qemu" && p.Status == model.Running {
-		if measured, _, _ := b.session.VMFilesystems(node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
+		if measured, _, _ := collect.ReadVMFilesystems(b.session, node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
 			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // Expect declares, before the scan, what a model of the whole homelab reads in VMs after it: the routes of
-// their proxies, and their DNS servers. See [collect.Session.WhenListed].
+// their proxies, and their DNS servers. See [collect.WhenListed].
 func Expect(s *collect.Session) (wait func()) {
 	waitForRoutes := sites.ExpectAll(s)
 	waitForResolvers := survey.WhenVMListed(s, survey.AnyVM, func(view *collect.Session, vm *collect.Place, h services.Host) {
@@ -38,7 +38,7 @@ func hasDNSServerOutsideVMs(s *collect.Session) bool {
 	type key struct{}
 	found, _ := collect.Once(s, key{}, func() (bool, error) {
 		isLXC := func(p *collect.Place) bool { return p.Type == string(services.LXC) }
-		return slices.ContainsFunc(survey.Processes(s, s.Last(), isLXC), servesDNS), nil
+		return slices.ContainsFunc(survey.Processes(s, collect.LastInventory(s), isLXC), servesDNS), nil
 	})
 	return found
 }

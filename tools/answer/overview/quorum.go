@@ -15,7 +15,7 @@ func (b *builder) needVotes(c *collect.Cluster) {
 		return
 	}
 	view := model.EvacView{Cluster: c.View(b.scan.Inv)}
-	view.Corosync, view.Quorum = b.session.QuorumOf(c)
+	view.Corosync, view.Quorum = collect.ReadQuorum(b.session, c)
 	online := show.Only(c.Nodes(), func(node string) bool { return !model.Offline(c.State, node) })
 	decisive := show.Only(online, func(node string) bool { return !model.ValueOr(view.KeepsQuorum(node), true) })
 	isArmed, guests := model.ManagerOf(view.Cluster.HAState).Disarmed == "", b.scan.Inv.Places(c)

@@ -66,7 +66,7 @@ func (b *builder) needDisks(c *scan.Cluster, p *collect.Place) {
 func (b *builder) addBackupServers(entries []*collect.Entry, graph deps.Graph) map[string]string {
 	names := map[string]string{}
 	for _, entry := range entries {
-		server := b.session.BackupServer(b.scan.Inv, entry) // from the scan's commands
+		server := collect.ReadBackupServer(b.session, b.scan.Inv, entry) // from the scan's commands
 		name, isItem := show.Clean(server.Name), server.Node != ""
 		for _, client := range show.Only(server.Clients, func(c model.DatastoreClient) bool { return c.Certain }) {
 			names[client.Subject] = name

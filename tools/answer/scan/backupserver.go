@@ -102,7 +102,7 @@ func runWithoutNodes(s *collect.Session, j judge.Judge, checks []registered, inv
 
 func examineBackupServer(s *collect.Session, j judge.Judge, inv *collect.Inventory, e *collect.Entry) (judge.BackupServerHealth, *runner) {
 	s = s.ForCheck()
-	server := s.BackupServer(inv, e)
+	server := collect.ReadBackupServer(s, inv, e)
 	r := newRunner(s, j, registry, &collect.Inventory{})
 	if server.NotRead == "" {
 		t := r.hostTarget(e, server.Name, server.Subject())

@@ -35,7 +35,7 @@ func checkDuplicateAddresses(t *Target) []*judge.Finding {
 		// Each agent query starts Perl. Without an answer, the neighbour tables are used.
 		collect.Parallel(t.Cluster.Places, func(i int, p *collect.Place) {
 			if p.Type == "qemu" {
-				facts.Guests[i].Seen, _ = t.Session.Observed(p)
+				facts.Guests[i].Seen, _ = collect.ReadInterfaces(t.Session, p)
 			}
 		})
 	}

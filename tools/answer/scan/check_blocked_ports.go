@@ -3,6 +3,7 @@ package scan
 import (
 	"slices"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
@@ -26,7 +27,7 @@ func checkBlockedPorts(t *Target) (findings []*judge.Finding) {
 		return nil
 	}
 	host.Services = record.OnceReachable(host)
-	survey.Reach(t.Session, t.Session.Last(), []services.Host{host})
+	survey.Reach(t.Session, collect.LastInventory(t.Session), []services.Host{host})
 	decided := host.Has(services.PortsPart) && host.Has(services.ContainersPart)
 	for _, s := range host.Services {
 		findings = append(findings, judge.BlockedPorts(&t.Target, s))

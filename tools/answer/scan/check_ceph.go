@@ -1,6 +1,9 @@
 package scan
 
-import "pvelens/tools/judge"
+import (
+	"pvelens/tools/collect"
+	"pvelens/tools/judge"
+)
 
 func init() {
 	Register(judge.Check{
@@ -12,7 +15,7 @@ func init() {
 }
 
 func checkCeph(t *Target) []*judge.Finding {
-	node, health := t.Session.CephWithOSDs(t.Cluster.Of)
+	node, health := collect.ReadCephWithOSDs(t.Session, t.Cluster.Of)
 	switch {
 	case health.Ok:
 		findings := judge.FindingsOf([]judge.StorageComponent{t.Judge.Ceph(t.View.Name, node, *health.Value)})

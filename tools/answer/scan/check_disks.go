@@ -79,13 +79,13 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 	return func(t *Target) []*judge.Finding {
 		view := judge.StorageView{Now: t.Now}
 		if t.Cluster == nil {
-			view.Sites = map[string]model.StorageSite{t.Node: t.Session.HostStorage(t.Entry, kinds...)}
+			view.Sites = map[string]model.StorageSite{t.Node: collect.ReadHostStorage(t.Session, t.Entry, kinds...)}
 		} else {
-			view = judge.StorageView(t.Session.StorageView(t.Result.Inv, t.Cluster.Of, t.Site().Wants, kinds...))
+			view = judge.StorageView(collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, kinds...))
 		}
 		rows := t.Judge.StorageComponents(view)
 		if slices.ContainsFunc(rows, judge.StorageComponent.BlamesDisk) { // a healthy host is not asked
-			serials := t.Session.Isolated().DiskSerials(t.Entry)
+			serials := collect.ReadDiskSerials(t.Session.Isolated(), t.Entry)
 			for i := range rows {
 				rows[i].AddSerials(serials)
 			}

@@ -20,7 +20,7 @@ func checkDockerStorage(t *Target) []*judge.Finding {
 		t.NotApplicable("the driver is read only in LXC containers")
 		return nil
 	}
-	root, err := t.Session.DockerRoot(t.Entry, t.Place.VMID)
+	root, err := collect.ReadDockerRoot(t.Session, t.Entry, t.Place.VMID)
 	t.Miss(err)
 	if err == nil && root.PID == "" {
 		t.NotApplicable("no Docker container is running")
@@ -32,5 +32,5 @@ func checkDockerStorage(t *Target) []*judge.Finding {
 	place.Entry = t.Entry
 	measured, err := measureContainer(t)
 	t.Miss(err)
-	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, t.Session.GuestMounts(place), measured)}
+	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, collect.ReadGuestMounts(t.Session, place), measured)}
 }

@@ -19,7 +19,7 @@ func init() {
 
 func checkStorageGrowth(t *Target) (findings []*judge.Finding) {
 	trends := collect.By(t.Cluster.Of.Nodes(), func(node string) map[string]model.StorageTrend {
-		trends, err := t.Session.StorageTrends(collect.Site{Cluster: t.Cluster.Of, Node: node})
+		trends, err := collect.ReadStorageTrends(t.Session, collect.Site{Cluster: t.Cluster.Of, Node: node})
 		t.Session.Miss(node, err)
 		return trends
 	})

@@ -56,9 +56,9 @@ func lastDay(t *Target, code string) []parse.HistoryPoint {
 func checkGuestResponsive(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	if guest.Row.Type == "lxc" {
-		_, err := t.Session.ContainerMounts(t.Entry, guest.Row.VMID) // read together with the freezer state
+		_, err := collect.ReadContainerMounts(t.Session, t.Entry, guest.Row.VMID) // read together with the freezer state
 		t.Miss(err)
-		if !t.Session.ContainerFrozen(t.Entry, guest.Row.VMID) {
+		if !collect.IsFrozen(t.Session, t.Entry, guest.Row.VMID) {
 			return nil
 		}
 		guest.Tasks = judge.TasksSource.Get(t).Tasks
@@ -68,7 +68,7 @@ func checkGuestResponsive(t *Target) []*judge.Finding {
 		return unlessTaskExplains(t, guest, t.Judge.FrozenContainer(guest))
 	}
 	var err error
-	guest.Agent, guest.AgentState, err = t.Session.VMFilesystems(t.Entry, t.Place)
+	guest.Agent, guest.AgentState, err = collect.ReadVMFilesystems(t.Session, t.Entry, t.Place)
 	if guest.Config.Current.AgentEnabled() {
 		t.Miss(err)
 	}
@@ -100,7 +100,7 @@ func wasUnresponsive(t *Target) bool {
 func askAgent(t *Target) parse.Trouble {
 	s := t.Session.Isolated()
 	s.Whole = false
-	_, state, _ := s.VMFilesystems(t.Entry, t.Place) // they have already been read
+	_, state, _ := collect.ReadVMFilesystems(s, t.Entry, t.Place) // they have already been read
 	if state == parse.OtherTrouble {
 		t.Settle(t.Subject, false, unresponsiveCodes...)
 	}

@@ -27,7 +27,7 @@ func init() {
 }
 
 func checkGuestInodes(t *Target) []*judge.Finding {
-	inodes, err := t.Session.GuestInodes(t.Entry, t.Place)
+	inodes, err := collect.ReadInodes(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	if err == nil && inodes == nil {
 		t.NotApplicable("the guest has no ext4 or XFS filesystem, or no df")
@@ -43,7 +43,7 @@ func checkGuestFilesystems(t *Target) []*judge.Finding {
 	case t.Entry == nil: // pvestatd's figure for a container's root is still available
 		err = t.unreachable
 	case guest.Row.Type == "qemu":
-		guest.Agent, _, err = t.Session.VMFilesystems(t.Entry, t.Place)
+		guest.Agent, _, err = collect.ReadVMFilesystems(t.Session, t.Entry, t.Place)
 	default:
 		measured, err = measureContainer(t)
 	}

@@ -36,7 +36,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 		t.Settle(t.Subject, false, containerNetworkCodes...)
 		return nil
 	}
-	namespaces, err := t.Session.ContainerNetworks(t.Entry)
+	namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
 	if err := collect.ErrorFor(t.Guest.Row.VMID, err); err != nil {
 		t.Miss(err)
 		return nil
@@ -51,7 +51,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 	if !t.Deep && !judge.DNSInDoubt(&t.Target, own) {
 		return findings
 	}
-	resolvers, err := t.Session.ContainerResolvers(t.Entry)
+	resolvers, err := collect.ReadResolvers(t.Session, t.Entry)
 	t.Miss(collect.ErrorFor(t.Guest.Row.VMID, err))
 	return append(findings, judge.ContainerDNS(&t.Target, own, resolvers[t.Guest.Row.VMID]))
 }
@@ -65,11 +65,11 @@ func checkGuestFirewall(t *Target) []*judge.Finding {
 		return nil
 	}
 	if t.Guest.Row.Type == "lxc" && !hasJustStarted(t) {
-		namespaces, err := t.Session.ContainerNetworks(t.Entry)
+		namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
 		t.Miss(collect.ErrorFor(vmid, err))
 		facts.Network = namespaces[vmid]
 		if facts.Rules == 0 {
-			listeners, err := t.Session.Listeners(t.Entry)
+			listeners, err := collect.ReadListeners(t.Session, t.Entry)
 			t.Miss(collect.ErrorFor(vmid, err))
 			facts.Listeners = listeners[vmid]
 		}

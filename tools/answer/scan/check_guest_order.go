@@ -128,7 +128,7 @@ func hasUnknownServer(t *Target, uses []shareUse) bool {
 
 // knownAddresses are a guest's addresses from its configuration and the neighbour table.
 var knownAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(t *Target) []netip.Addr {
-	addresses := t.Session.NeighbourAddresses(t.Place)
+	addresses := collect.ReadNeighbourAddresses(t.Session, t.Place)
 	settings := t.Place.Config.Current
 	for _, nic := range settings.NICsAndIPConfigs() {
 		addresses = append(addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
@@ -138,7 +138,7 @@ var knownAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(
 
 // agentAddresses are the addresses that a VM's guest agent reports, if it responds.
 var agentAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(t *Target) []netip.Addr {
-	interfaces, _ := t.Session.Observed(t.Place)
+	interfaces, _ := collect.ReadInterfaces(t.Session, t.Place)
 	var addresses []netip.Addr
 	for _, i := range interfaces {
 		addresses = append(addresses, show.Each(i.Addresses, netip.Prefix.Addr)...)

@@ -37,7 +37,7 @@ func checkGuestSystem(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	system := guestSystem.Get(t)
 	if system.OS.ID == "" {
-		release, err := t.Session.LinkedOSRelease(t.Entry, t.Place)
+		release, err := collect.ReadLinkedOSRelease(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 		system.OS = release
 	}
@@ -59,7 +59,7 @@ func checkGuestServices(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 		return nil
 	}
-	units, err := t.Session.GuestUnits(t.Entry, t.Place)
+	units, err := collect.ReadUnits(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	if err == nil && units == nil {
 		t.NotApplicable("the guest does not use systemd")
@@ -89,7 +89,7 @@ func runningOpenRCServices(t *Target) (running map[string]bool, ok bool) {
 		byVMID, ok := openRCProcessesSource.Read(t)
 		return byVMID[t.Place.VMID], ok
 	}
-	snapshot, err := t.Session.VMProcesses(t.Entry, t.Place)
+	snapshot, err := collect.ReadVMProcesses(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	running = map[string]bool{}
 	for _, process := range snapshot.Processes {
@@ -113,7 +113,7 @@ func serviceMayHaveFailed(t *Target, links parse.UnitLinks) bool {
 
 // ranOutOfMemoryThisWeek reads the kernel log that checkGuestKernel needs anyway.
 func ranOutOfMemoryThisWeek(t *Target) bool {
-	journal, err := t.Session.VMKernelLog(t.Entry, t.Place) // that check reports a failure
+	journal, err := collect.ReadVMKernelLog(t.Session, t.Entry, t.Place) // that check reports a failure
 	return journal.HasOOMKill() || timedOut(err)
 }
 
@@ -126,7 +126,7 @@ func checkGuestKernel(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 		return nil
 	}
-	journal, err := t.Session.VMKernelLog(t.Entry, t.Place)
+	journal, err := collect.ReadVMKernelLog(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	if collect.CauseOf(err) == show.CauseNotInspectable {
 		return []*judge.Finding{judge.UndatedOOMKills(&t.Target, vmOverview(t).OOMKills)}

@@ -24,7 +24,7 @@ func checkGuestVPN(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 	case signal != judge.NoVPNRoute:
 		var err error
-		rules, err = t.Session.GuestRouteRules(t.Entry, t.Place)
+		rules, err = collect.ReadRouteRules(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 	}
 	return judge.GuestVPNRoutes(&t.Target, network, rules)
@@ -34,13 +34,13 @@ func checkGuestVPN(t *Target) []*judge.Finding {
 func guestNetwork(t *Target) parse.NetworkNamespace {
 	switch {
 	case t.Place.Type == "qemu" && t.Deep:
-		network, err := t.Session.VMNetwork(t.Entry, t.Place)
+		network, err := collect.ReadVMNetwork(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 		return network
 	case t.Place.Type == "qemu":
 		t.LeftToDeepScan()
 	case judge.ConnectedContainer(*t.Guest):
-		namespaces, err := t.Session.ContainerNetworks(t.Entry)
+		namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
 		t.Miss(collect.ErrorFor(t.Place.VMID, err))
 		return namespaces[t.Place.VMID]
 	default:

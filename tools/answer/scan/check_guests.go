@@ -85,7 +85,7 @@ func vnetNames(t *Target) []string {
 func checkContainers(t *Target) []*judge.Finding {
 	var files judge.GuestFiles
 	if t.Place != nil {
-		files.Mounts = t.Session.ScannedGuestMounts(t.Docker)
+		files.Mounts = collect.ReadScannedGuestMounts(t.Session, t.Docker)
 		files.Judge(backupReport.Peek(t), t.Place.Guest)
 	}
 	findings := t.Judge.ContainerFindings([]model.RuntimeAnswer{*t.Runtime}, nil, files)
@@ -98,7 +98,7 @@ func checkContainers(t *Target) []*judge.Finding {
 				return previewed
 			}
 		}
-		logged, err := t.Session.DockerLogErrors(t.Docker, ids)
+		logged, err := collect.ReadLogErrors(t.Session, t.Docker, ids)
 		if collect.CauseOf(err) == show.CauseNotInspectable && !t.readsLogs {
 			t.Miss(err)
 		}

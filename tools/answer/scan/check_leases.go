@@ -25,7 +25,7 @@ func checkLeases(t *Target) []*judge.Finding {
 		t.NotApplicable("no network device is expected to have a DHCP lease")
 		return nil
 	}
-	networks, err := t.Session.ContainerNetworks(t.Entry)
+	networks, err := collect.ReadContainerNetworks(t.Session, t.Entry)
 	if err := collect.ErrorFor(guest.VMID, err); err != nil {
 		t.Miss(err)
 		return nil

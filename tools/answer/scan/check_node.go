@@ -55,7 +55,7 @@ func init() {
 }
 
 func checkClusterHealth(t *Target) []*judge.Finding {
-	health, findings := t.Judge.ClusterHealthOf(t.Session.HealthView(t.Result.Inv, t.Cluster.Of), false)
+	health, findings := t.Judge.ClusterHealthOf(collect.ReadClusterHealth(t.Session, t.Result.Inv, t.Cluster.Of), false)
 	t.Cluster.Health = health
 	if health.HA != nil && model.ValueOr(health.Quorate, false) {
 		for _, n := range health.Nodes { // the HA manager also speaks for nodes that are offline
@@ -75,7 +75,7 @@ func explainHAError(t Target, f *judge.Finding) {
 	t.Session = t.Session.Isolated()
 	node := t.On(guest.Row.Node)
 	since := t.Now.Add(-model.RecentTasks)
-	tasks := t.Session.TaskFacts(t.Result.Inv, t.Cluster.Of, guest.Row.Node, since)
+	tasks := collect.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, guest.Row.Node, since)
 	if tasks.NotRead == "" {
 		judge.ExplainHAError(&node.Target, f, guest, model.TaskRows(tasks, since))
 	}
@@ -83,12 +83,12 @@ func explainHAError(t Target, f *judge.Finding) {
 
 // nodePools is the state of a node's ZFS pools and RAID arrays, which the check of disks reads anyway.
 var nodePools = &Fact[model.StorageSite]{Scope: judge.ScopeNode, Collect: func(t *Target) model.StorageSite {
-	view := t.Session.StorageView(t.Result.Inv, t.Cluster.Of, t.Site().Wants, model.ComponentZPool)
+	view := collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, model.ComponentZPool)
 	return view.Sites[t.Node]
 }}
 
 func checkCapacity(t *Target) []*judge.Finding {
-	capacity := judge.NodeCapacity(t.Session.NodeView(t.Result.Inv, t.Site()), t.Judge)
+	capacity := judge.NodeCapacity(collect.ReadNode(t.Session, t.Result.Inv, t.Site()), t.Judge)
 	t.Cluster.Node(t.Node).Capacity = capacity
 	findings := show.Each(capacity.Findings, show.Ptr)
 	if slices.ContainsFunc(findings, judge.WaitsForIO) {
@@ -112,13 +112,13 @@ func checkBackupServerUpdates(t *Target) []*judge.Finding {
 		t.NotApplicable("the backup server is updated as a node")
 		return nil
 	}
-	_, findings := t.Judge.NodeUpdatesOf(t.Session.BackupServerUpdates(t.Entry))
+	_, findings := t.Judge.NodeUpdatesOf(collect.ReadBackupServerUpdates(t.Session, t.Entry))
 	return findings
 }
 
 func checkTasks(t *Target) []*judge.Finding {
 	since := t.Now.Add(-model.RecentTasks)
-	tasks := t.Session.TaskFacts(t.Result.Inv, t.Cluster.Of, t.Node, since)
+	tasks := collect.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, t.Node, since)
 	rows := model.TaskRows(tasks, since)
 	findings := t.Judge.TaskFindings(rows)
 	judge.ExplainLateBridges(&t.Target, findings, rows)

@@ -1,6 +1,9 @@
 package scan
 
-import "pvelens/tools/judge"
+import (
+	"pvelens/tools/collect"
+	"pvelens/tools/judge"
+)
 
 func init() {
 	Register(judge.Check{
@@ -13,14 +16,14 @@ func init() {
 
 func checkStatusAge(t *Target) []*judge.Finding {
 	c := t.Cluster.Of
-	age, stale := t.Session.SampleAge(c, t.Node)
+	age, stale := collect.SampleAge(t.Session, c, t.Node)
 	_, sampled := c.State.RRD.Nodes[t.Node]
 	// An unknown format or an unreadable clock is no evidence against pvestatd.
 	missing := !sampled && len(c.State.RRD.UnknownFamilies) == 0
 	if stale || missing {
 		return []*judge.Finding{t.Judge.StaleStatus(t.Subject, age)}
 	}
-	if err := t.Session.Unreported(c, t.Node); err != nil {
+	if err := collect.CheckReporting(t.Session, c, t.Node); err != nil {
 		t.Miss(err)
 	}
 	return nil

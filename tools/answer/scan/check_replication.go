@@ -36,8 +36,8 @@ func checkReplication(t *Target) []*judge.Finding {
 		return nil
 	}
 	facts.Nodes = collect.By(t.Cluster.Of.Nodes(), func(name string) (node model.AuditNode) {
-		if e, _ := t.Session.EntryOf(t.Cluster.Of, name); e != nil {
-			node.Replication = t.Session.Replication(t.Cluster.Of, e)
+		if e, _ := collect.EntryOf(t.Session, t.Cluster.Of, name); e != nil {
+			node.Replication = collect.ReadReplication(t.Session, t.Cluster.Of, e)
 		}
 		if slices.ContainsFunc(node.Replication, replicationFails) {
 			node.ReplicationErrors, _ = replicationErrorsSource.Try(t.On(name)) // only adds the reason
@@ -50,7 +50,7 @@ func checkReplication(t *Target) []*judge.Finding {
 func checkCertificates(t *Target) []*judge.Finding {
 	facts := t.Cluster.Facts
 	facts.Nodes = map[string]model.AuditNode{t.Node: {
-		Certs: t.Session.Certificates(t.Entry).Value,
+		Certs: collect.ReadCertificates(t.Session, t.Entry).Value,
 		Tasks: judge.TasksSource.Get(t).Tasks,
 	}}
 	return t.Judge.AuditCertificates(facts)

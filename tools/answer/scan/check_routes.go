@@ -38,10 +38,10 @@ func checkRoutes(t *Target) []*judge.Finding {
 	guests := upstreamGuests(quiet, proxy)
 	var linked []services.Host
 	if len(judge.StaleRoutes(&t.Target, proxy, guests))+len(proxy.GoneRoutes) > 0 { // unless another machine has taken over
-		all := survey.All(quiet, quiet.Last(), survey.Runtimes(quiet, quiet.Last()))
+		all := survey.All(quiet, collect.LastInventory(quiet), survey.Runtimes(quiet, collect.LastInventory(quiet)))
 		others := show.Only(all, func(h services.Host) bool { return h.Subject != proxy.Subject })
 		remembered, _ := baseline.Known(quiet)
-		linked = sites.Survey(quiet, quiet.Last(), slices.Insert(others, 0, proxy), remembered)
+		linked = sites.Survey(quiet, collect.LastInventory(quiet), slices.Insert(others, 0, proxy), remembered)
 		proxy = linked[0]
 	}
 	t.listed = judge.RouteSigns(proxy)
@@ -64,7 +64,7 @@ func upstreamGuests(s *collect.Session, proxy services.Host) []services.Host {
 	}
 	var places []*collect.Place
 	for subject := range subjects {
-		if p := sites.Guests(s, s.Last())[subject]; p != nil {
+		if p := sites.Guests(s, collect.LastInventory(s))[subject]; p != nil {
 			places = append(places, p)
 		}
 	}

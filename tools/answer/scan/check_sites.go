@@ -25,7 +25,7 @@ func init() {
 }
 
 func checkSites(t *Target) (findings []*judge.Finding) {
-	if !t.Session.Probing() {
+	if !collect.AreProbesOn(t.Session) {
 		t.NotApplicable("probing is off")
 		return nil
 	}

@@ -21,7 +21,7 @@ func init() {
 func checkSSH(t *Target) []*judge.Finding {
 	inv := t.Result.Inv
 	findings := silentGuests(t)
-	answering := t.Session.WithoutClusterFS()
+	answering := collect.NodesWithoutClusterFS(t.Session)
 	explained := offlineMembersExplainUnplaced(t)
 	for _, e := range inv.Unplaced {
 		if _, answers := answering[e]; answers || explained {
@@ -30,7 +30,7 @@ func checkSSH(t *Target) []*judge.Finding {
 			findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Name()))
 		}
 	}
-	silent := show.Only(t.Session.DockerHosts(), func(e *collect.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
+	silent := show.Only(collect.DockerHosts(t.Session), func(e *collect.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
 	for _, e := range append(silent, silentBackupServers(t)...) {
 		findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Dest))
 	}
@@ -54,10 +54,10 @@ func silentBackupServers(t *Target) []*collect.Entry {
 	quiet := t.Session.Isolated() // the backup-servers check records what could not be read
 	var silent []*collect.Entry
 	for _, e := range quiet.BackupServers {
-		if !isUnreachable(sshFailure(quiet, e)) && quiet.BackupServerRefusal(e) == nil {
+		if !isUnreachable(sshFailure(quiet, e)) && collect.CheckBackupServerLogin(quiet, e) == nil {
 			continue
 		}
-		server := quiet.BackupServer(t.Result.Inv, e)
+		server := collect.ReadBackupServer(quiet, t.Result.Inv, e)
 		switch {
 		case server.Node != "": // reported as a node
 		case server.Offline:
@@ -85,7 +85,7 @@ func offlineMembersExplainUnplaced(t *Target) bool {
 	}
 	return unmatched == len(inv.Unplaced) && !slices.ContainsFunc(inv.Unplaced, func(e *collect.Entry) bool {
 		knownToBeAnother := e.Node() != ""
-		return knownToBeAnother || !t.Session.IsDown(e)
+		return knownToBeAnother || !collect.IsDown(t.Session, e)
 	})
 }
 

@@ -3,6 +3,7 @@ package scan
 import (
 	"slices"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
@@ -44,10 +45,10 @@ func checkTunnels(t *Target) []*judge.Finding {
 		return nil
 	}
 	quiet := t.Session.Isolated() // the other hosts' own checks report what cannot be read
-	all := survey.All(quiet, quiet.Last(), survey.Runtimes(quiet, quiet.Last()))
+	all := survey.All(quiet, collect.LastInventory(quiet), survey.Runtimes(quiet, collect.LastInventory(quiet)))
 	others := show.Only(all, func(h services.Host) bool { return h.Subject != host.Subject })
 	remembered, _ := baseline.Known(quiet)
-	return judge.DownTunnels(&t.Target, sites.Survey(quiet, quiet.Last(), append(others, host), remembered))
+	return judge.DownTunnels(&t.Target, sites.Survey(quiet, collect.LastInventory(quiet), append(others, host), remembered))
 }
 
 func withoutTunnel(h services.Host) string {

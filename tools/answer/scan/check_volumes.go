@@ -49,7 +49,7 @@ func checkThinVolumes(t *Target) []*judge.Finding {
 
 // checkVolumeGroupNames leaves a failure of lvs to the check of thin pools.
 func checkVolumeGroupNames(t *Target) []*judge.Finding {
-	volumes, complete := t.Session.LogicalVolumes(t.Cluster.Of, t.Entry)
+	volumes, complete := collect.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
 	if !complete {
 		t.NotApplicable("no volume groups were listed")
 		t.Settle(t.Subject, false, "LVM_DUPLICATE_GROUP")
@@ -97,10 +97,10 @@ func listVolumes(t *Target) []model.VolumeSource {
 	storages := show.Only(t.Files.Storages, func(st parse.StorageConfig) bool { return !st.Disabled && model.HoldsDisks(st) })
 	show.Sort(storages, func(a, b parse.StorageConfig) int { return strings.Compare(a.ID, b.ID) })
 	return slices.Concat(collect.Each(storages, func(st parse.StorageConfig) (volumes []model.VolumeSource) {
-		for _, listed := range s.Listed(c, st, nil) {
+		for _, listed := range collect.ListContent(s, c, st, nil) {
 			switch {
 			case listed.Content != nil:
-				place := s.PlaceOf(c, st, listed.Node)
+				place := collect.LocateStorage(s, c, st, listed.Node)
 				volumes = append(volumes, model.VolumeSource{Storage: st, Node: listed.Node, Place: place, Content: *listed.Content})
 			case listed.Problem.Cause == show.CauseNotInspectable: // too slow, and without a disk of the subject
 				s.Miss(listed.Node, (*collect.Error)(&listed.Problem).About(model.StorageSubject(t.Cluster.Facts.Name, listed.Node, show.Clean(st.ID), listed.Shared)))
@@ -121,8 +121,8 @@ func volumeUsersOf(s *collect.Session, inv *collect.Inventory) *model.VolumeUser
 		}
 		users.Add(model.ClusterUse{
 			Name: c.Name, Guests: c.State.Guests, Configs: c.Configs, Files: c.Cluster, Pools: c.Pools,
-			Mounts: collect.By(c.Nodes(), func(node string) []parse.Mount { return s.Mounts(c, node) }),
-			Place:  func(st parse.StorageConfig, node string) model.Place { return s.PlaceOf(c, st, node) },
+			Mounts: collect.By(c.Nodes(), func(node string) []parse.Mount { return collect.ReadMounts(s, c, node) }),
+			Place:  func(st parse.StorageConfig, node string) model.Place { return collect.LocateStorage(s, c, st, node) },
 		})
 	}
 	return users

@@ -12,7 +12,7 @@ import (
 var backupReport = &Fact[judge.BackupReport]{
 	Scope: judge.ScopeCluster,
 	Collect: func(t *Target) judge.BackupReport {
-		return t.Judge.Backups(t.Session.Backups(t.Result.Inv, t.Cluster.Of, true))
+		return t.Judge.Backups(collect.ReadBackups(t.Session, t.Result.Inv, t.Cluster.Of, true))
 	},
 }
 
@@ -20,7 +20,7 @@ var backupReport = &Fact[judge.BackupReport]{
 var backupServers = &Fact[[]model.BackupServer]{
 	Scope: judge.ScopeProfile,
 	Collect: func(t *Target) []model.BackupServer {
-		return collect.Each(t.Session.BackupServers, func(e *collect.Entry) model.BackupServer { return t.Session.BackupServer(t.Result.Inv, e) })
+		return collect.Each(t.Session.BackupServers, func(e *collect.Entry) model.BackupServer { return collect.ReadBackupServer(t.Session, t.Result.Inv, e) })
 	},
 }
 
@@ -28,7 +28,7 @@ var backupServers = &Fact[[]model.BackupServer]{
 var storageSpace = &Fact[judge.StorageView]{
 	Scope: judge.ScopeCluster,
 	Collect: func(t *Target) judge.StorageView {
-		return judge.StorageView(t.Session.StorageView(t.Result.Inv, t.Cluster.Of, collect.Site{}.Wants, model.ComponentSpace))
+		return judge.StorageView(collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, collect.Site{}.Wants, model.ComponentSpace))
 	},
 }
 
@@ -46,7 +46,7 @@ var guestSystem = &Fact[parse.GuestSystem]{Scope: judge.ScopeGuest, Collect: fun
 		t.LeftToDeepScan()
 		return parse.GuestSystem{}
 	}
-	system, err := t.Session.GuestSystem(t.Entry, t.Place)
+	system, err := collect.ReadSystem(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	return system
 }}
@@ -56,7 +56,7 @@ func vmOverview(t *Target) parse.VMOverview {
 	if t.Place.Type != "qemu" {
 		return parse.VMOverview{}
 	}
-	return t.Session.VMOverview(t.Entry, t.Place)
+	return collect.ReadVMOverview(t.Session, t.Entry, t.Place)
 }
 
 // unitLinks has only the state of OpenRC for a VM.
@@ -64,7 +64,7 @@ func unitLinks(t *Target) parse.UnitLinks {
 	if t.Place.Type != "lxc" {
 		return parse.UnitLinks{OpenRC: vmOverview(t).OpenRC}
 	}
-	links, err := t.Session.ContainerUnitLinks(t.Entry, t.Place.VMID)
+	links, err := collect.ReadUnitLinks(t.Session, t.Entry, t.Place.VMID)
 	t.Miss(err)
 	return links
 }

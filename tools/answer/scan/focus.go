@@ -27,7 +27,7 @@ type Focus struct {
 func Examine(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Focus) judge.DiagnosisFacts {
 	view := s.Isolated()
 	if focus.Guest != nil {
-		view = s.FocusedOn(focus.Guest)
+		view = collect.FocusedOn(s, focus.Guest)
 	}
 	r := newRunner(view, j, registry, inv)
 	r.base.readsLogs, r.base.focused = focus.Logs, true
@@ -85,7 +85,7 @@ func ExamineNodes(s *collect.Session, j judge.Judge, inv *collect.Inventory, clu
 	collect.Limited(partWorkers, parts, func(_ int, part func()) { part() })
 	result := r.finish()
 	for _, node := range nodes {
-		s.OfflineNodes(cluster, node)
+		collect.MissOfflineNodes(s, cluster, node)
 		result.reportGaps(s, c.Facts.Subject("node", node), node)
 	}
 	return result
@@ -112,7 +112,7 @@ func storagesOf(p *collect.Place) (subjects []string) {
 func (r *runner) checkOneHost(t Target) { r.result.Hosts = append(r.result.Hosts, r.checkHost(t)) }
 
 func (r *runner) checkContainersOf(guest Target) {
-	for _, place := range guest.Session.ScannedDockerPlaces(r.result.Inv) {
+	for _, place := range collect.ScannedDockerPlaces(guest.Session, r.result.Inv) {
 		if place.Place.Subject("") == guest.Subject {
 			r.checkRuntimes(guest, queryRuntimes(guest.fork().Session, place))
 		}
@@ -122,7 +122,7 @@ func (r *runner) checkContainersOf(guest Target) {
 // DiagnoseWithoutClusterFS diagnoses a node that answers over SSH but has no /etc/pve, and so is
 // in no inventory. ok is false if name is not such a node.
 func DiagnoseWithoutClusterFS(s *collect.Session, j judge.Judge, name string) (d judge.Diagnosis, ok bool) {
-	for e, site := range s.WithoutClusterFS() {
+	for e, site := range collect.NodesWithoutClusterFS(s) {
 		onlyNode := name == "" && len(s.Nodes) == 1
 		if site.Cluster == nil && (onlyNode || e.IsNamed(name)) {
 			r := newRunner(s.Isolated(), j, registry, &collect.Inventory{})

@@ -15,7 +15,7 @@ import (
 // checks, and those of a guest's node. The result's only host is that machine, and only gaps that concern
 // it reach the session.
 func Glance(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Focus) *Result {
-	r := newRunner(s.FocusedOn(focus.Guest), j, show.Only(registry, focus.isReportedOnBy), inv)
+	r := newRunner(collect.FocusedOn(s, focus.Guest), j, show.Only(registry, focus.isReportedOnBy), inv)
 	r.base.focused, r.base.focusedGuest = true, focus.Guest
 	var machine Target
 	parts := []func(){func() { r.checkContainersOf(machine) }}

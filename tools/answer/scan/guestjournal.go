@@ -14,7 +14,7 @@ type guestJournal struct{ target *Target }
 
 func (g guestJournal) Failures() []parse.UnitFailure {
 	t := g.target
-	failures, err := t.Session.UnitFailures(t.Entry, t.Place)
+	failures, err := collect.ReadUnitFailures(t.Session, t.Entry, t.Place)
 	if timedOut(err) { // a crash loop would go unnoticed
 		t.Miss(err)
 	}
@@ -30,7 +30,7 @@ func (g guestJournal) Errors(since, until int64) []parse.LoggedError {
 			return logged
 		}
 	}
-	logged, err := t.Session.JournalErrors(t.Entry, t.Place, since, until)
+	logged, err := collect.ReadJournalErrors(t.Session, t.Entry, t.Place, since, until)
 	if timedOut(err) {
 		t.NotInspected("the search of its journal for the reason of a failure timed out")
 	}

@@ -46,10 +46,10 @@ func silentGuest(t *Target, p *collect.Place) (_ *judge.Finding, isDecided bool)
 		return nil, false
 	}
 	quiet := t.Session.ForCheck().Isolated() // the alerts about other hosts must not depend on these reads
-	err := quiet.LostRoute(p)
+	err := collect.CheckRoute(quiet, p)
 	isOnlyRoute := err != nil
 	if err == nil && !t.focused { // a diagnosis does not wait for a login that it can do without
-		err = quiet.DockerHostFailure(p)
+		err = collect.CheckDockerHost(quiet, p)
 	}
 	isBooting := p.UptimeS != nil && *p.UptimeS < collect.StartsWithin
 	if quiet.Ctx.Err() != nil || err != nil && isBooting {

@@ -35,7 +35,7 @@ func (r *runner) prefetchHosts(node Target) {
 // readsAllRoutes reports whether a whole scan will need them, for the baseline or to probe the sites.
 func (r *runner) readsAllRoutes() bool {
 	s := r.base.Session
-	return len(r.inScope(judge.ScopeHost)) > 0 && (baseline.Kept(s) || s.Probing())
+	return len(r.inScope(judge.ScopeHost)) > 0 && (baseline.Kept(s) || collect.AreProbesOn(s))
 }
 
 // checkAllHosts also adds the hosts to the baseline.
@@ -61,7 +61,7 @@ func (r *runner) checkAllHosts() {
 			}
 		}
 	}
-	for _, e := range s.DockerHosts() {
+	for _, e := range collect.DockerHosts(s) {
 		targets = append(targets, func() Target { return r.hostTarget(e, model.HostName(e.Dest), model.Where{Host: e.Dest}.Subject("")) })
 	}
 	r.result.Hosts = make([]services.Host, len(targets))

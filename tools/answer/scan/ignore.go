@@ -23,7 +23,7 @@ func UnmatchedIgnores(s *collect.Session) ([]string, error) {
 		return nil, nil
 	}
 	s = s.Isolated()
-	inv, err := s.Inventory(Needs)
+	inv, err := collect.ReadInventory(s, Needs)
 	if err != nil {
 		return nil, err
 	}

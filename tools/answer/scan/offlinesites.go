@@ -21,8 +21,8 @@ func siteRows(s *collect.Session, inv *collect.Inventory, sites []*uptime.Site, 
 				return false
 			}
 			isSilent := func(e *collect.Entry) bool {
-				_, answers := s.WithoutClusterFS()[e]
-				return e.Dest == c.Destination(h.Node) && !answers && !s.RefusesRoot(e)
+				_, answers := collect.NodesWithoutClusterFS(s)[e]
+				return e.Dest == c.Destination(h.Node) && !answers && !collect.RefusesRoot(s, e)
 			}
 			return !site.Front.Past.FailingSince.IsZero() || h.Kind == services.Node && slices.ContainsFunc(s.Nodes, isSilent)
 		}

@@ -12,7 +12,7 @@ import (
 // ProbeOtherHosts reports, by destination, whether each backup server and Docker host answers
 // over SSH. It replaces the SSH check when no cluster can be read.
 func ProbeOtherHosts(s *collect.Session) map[string]bool {
-	hosts := slices.DeleteFunc(slices.Concat(s.BackupServers, s.DockerHosts()), func(e *collect.Entry) bool {
+	hosts := slices.DeleteFunc(slices.Concat(s.BackupServers, collect.DockerHosts(s)), func(e *collect.Entry) bool {
 		return slices.ContainsFunc(s.Nodes, e.SameHost)
 	})
 	errs := collect.Each(hosts, func(e *collect.Entry) error { return sshFailure(s, e) })
@@ -30,13 +30,13 @@ func ProbeOtherHosts(s *collect.Session) map[string]bool {
 func sshFailure(s *collect.Session, e *collect.Entry) (err error) {
 	switch {
 	case slices.Contains(s.Nodes, e):
-		err = s.NodeFailure(e)
+		err = collect.NodeFailure(s, e)
 	case slices.Contains(s.Dockers, e):
-		_, err = s.Isolated().Runtimes(collect.MachineAt(e, nil))
+		_, err = collect.ReadRuntimes(s.Isolated(), collect.MachineAt(e, nil))
 	default:
 		_, err = collect.Hear(s.Isolated(), e, "pbs-version", parse.PBSVersion)
 		if err == nil {
-			err = s.Isolated().BackupServerRefusal(e)
+			err = collect.CheckBackupServerLogin(s.Isolated(), e)
 		}
 	}
 	return err
@@ -45,7 +45,7 @@ func sshFailure(s *collect.Session, e *collect.Entry) (err error) {
 // SilentHost returns the finding about a host that cannot be queried and that no cluster vouches for.
 func SilentHost(s *collect.Session, j judge.Judge, e *collect.Entry, name string) *judge.Finding {
 	f := j.Silent([]string{name})[0]
-	if s.RefusesRoot(e) {
+	if collect.RefusesRoot(s, e) {
 		return f.RefusingRoot()
 	}
 	if err := sshFailure(s, e); err != nil {

@@ -19,7 +19,7 @@ func (t *Target) prepare(check judge.Check) bool {
 	}
 	if t.Cluster != nil && !check.HostOnly {
 		t.Session.Miss(t.Cluster.Of.Server.Name(), t.Cluster.Of.Unread(clusterFiles))
-		t.Session.OldFiles(t.Cluster.Of)
+		collect.MissOldFiles(t.Session, t.Cluster.Of)
 	}
 	if check.Scope == judge.ScopeGuest && !t.prepareGuest(check) {
 		return false
@@ -47,7 +47,7 @@ func (t *Target) prepareGuest(check judge.Check) bool {
 		t.Session.Incomplete()
 		return false
 	}
-	t.Session.BadLines(t.Guest.Config)
+	collect.MissBadLines(t.Session, t.Guest.Config)
 	switch status := t.Guest.Row.Status; {
 	case status == model.Unknown && t.Entry != nil:
 		t.Session.Incomplete()

@@ -76,11 +76,11 @@ func (c *Cluster) Node(name string) *Node {
 }
 
 func newCluster(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) *Cluster {
-	places := s.PlacesOf(inv, c)
+	places := collect.PlacesOf(s, inv, c)
 	cluster := &Cluster{
 		Of:     c,
 		Places: places,
-		Facts:  *s.AuditFacts(inv, c, places),
+		Facts:  *collect.AuditFactsOf(s, inv, c, places),
 		Nodes:  show.Each(c.Nodes(), func(name string) Node { return Node{Name: name} }),
 	}
 	cluster.guestsByVMID = model.Index(cluster.Facts.Guests, func(g *model.AuditGuest) int { return g.Row.VMID })

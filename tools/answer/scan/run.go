@@ -51,7 +51,7 @@ func RunFor(s *collect.Session, j judge.Judge, code string) (*Result, error) {
 func runChecks(s *collect.Session, j judge.Judge, checks []registered) (*Result, error) {
 	s.Whole = true
 	s.Ahead(prefetched...)
-	inv, err := s.InventoryIfAny(Needs)
+	inv, err := collect.ReadInventoryIfAny(s, Needs)
 	if err == nil && len(s.Nodes) == 0 {
 		return runWithoutNodes(s, j, checks, inv)
 	}
@@ -71,7 +71,7 @@ func (r *runner) checkEverything() *Result {
 	}
 	parts := []func(){r.checkProfile, r.checkContainers, r.checkBackupServers}
 	for _, c := range r.result.Clusters {
-		s.OfflineNodes(c.Of, "")
+		collect.MissOfflineNodes(s, c.Of, "")
 		parts = append(parts, r.partsOf(c)...)
 	}
 	progress := s.Counter(len(parts))
@@ -91,7 +91,7 @@ func (r *runner) recordInventoryReads() {
 	inv := r.result.Inv
 	r.result.Record.Inventory = map[string]judge.InventoryReads{}
 	for _, c := range inv.Clusters {
-		r.result.Record.Inventory[inv.Label(c)] = judge.InventoryReads{Cluster: s.ClusterReads(c), Status: s.StatusReads(c)}
+		r.result.Record.Inventory[inv.Label(c)] = judge.InventoryReads{Cluster: collect.GradeClusterReads(s, c), Status: collect.GradeStatusReads(s, c)}
 	}
 }
 
@@ -105,10 +105,10 @@ func runWithoutInventory(s *collect.Session, j judge.Judge, checks []registered,
 	if !explained {
 		return nil, inventoryErr
 	}
-	for e := range s.WithoutClusterFS() {
+	for e := range collect.NodesWithoutClusterFS(s) {
 		s.Miss(e.Name(), collect.ClusterFSDown())
 	}
-	if len(s.WithoutClusterFS()) < len(s.Nodes) {
+	if len(collect.NodesWithoutClusterFS(s)) < len(s.Nodes) {
 		s.Miss("", inventoryErr)
 	}
 	return result, nil
@@ -176,7 +176,7 @@ func (t *Target) disproves(f judge.Finding) bool {
 	if f.Code != "GUEST_NOT_BOOTING" || t.Entry == nil || t.Place.Type != "qemu" {
 		return false
 	}
-	filesystems, _, err := t.Session.Isolated().VMFilesystems(t.Entry, t.Place)
+	filesystems, _, err := collect.ReadVMFilesystems(t.Session.Isolated(), t.Entry, t.Place)
 	return err == nil && filesystems != nil
 }
 

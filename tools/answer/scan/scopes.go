@@ -85,7 +85,7 @@ func (r *runner) checkGuests(node Target, places []*collect.Place) {
 
 // checkContainers queries every container runtime and runs the container checks on each.
 func (r *runner) checkContainers() {
-	places := r.base.Session.ScannedDockerPlaces(r.result.Inv)
+	places := collect.ScannedDockerPlaces(r.base.Session, r.result.Inv)
 	// All runtimes are queried first, because a check may wait for slow cluster-wide data.
 	queried := collect.Each(places, func(place *collect.DockerPlace) queriedRuntimes {
 		return queryRuntimes(r.base.Session, place)
@@ -111,7 +111,7 @@ type queriedRuntimes struct {
 
 func queryRuntimes(s *collect.Session, place *collect.DockerPlace) queriedRuntimes {
 	view := s.ForCheck()
-	return queriedRuntimes{view.AskDocker([]*collect.DockerPlace{place}), view}
+	return queriedRuntimes{collect.ReadContainers(view, []*collect.DockerPlace{place}), view}
 }
 
 func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
@@ -201,7 +201,7 @@ func (r *runner) checkBackupServers() {
 // or are cut off from their cluster's.
 func (r *runner) checkNodesWithoutClusterFS() {
 	checks := show.Only(r.inScope(judge.ScopeNode), func(c registered) bool { return c.HostOnly })
-	sites := r.base.Session.WithoutClusterFS()
+	sites := collect.NodesWithoutClusterFS(r.base.Session)
 	r.checkIsolatedNodes()
 	r.checkRefusedKeys()
 	for _, e := range r.result.Inv.Unplaced {

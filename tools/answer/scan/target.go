@@ -82,7 +82,7 @@ func (t *Target) Zone() *time.Location {
 	if t.Entry == nil {
 		return time.UTC
 	}
-	return t.Session.Zone(t.Entry)
+	return collect.ReadZone(t.Session, t.Entry)
 }
 
 // NotInspected records a permanent limit of the target, such as "guest-exec is disabled".

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -35,7 +36,7 @@ func measureContainer(t *Target) ([]parse.GuestFilesystem, error) {
 		}
 		return fromNode, nil
 	}
-	inside, err := t.Session.ContainerFilesystems(t.Entry, t.Place)
+	inside, err := collect.ReadContainerFilesystems(t.Session, t.Entry, t.Place)
 	switch {
 	case err == nil:
 		return inside, nil
@@ -95,7 +96,7 @@ func lvmReader(t *Target) func() parse.LVM {
 		if t.Entry == nil {
 			return parse.LVM{}
 		}
-		volumes, _ := t.Session.LogicalVolumes(t.Cluster.Of, t.Entry)
+		volumes, _ := collect.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
 		return volumes
 	}
 }

@@ -3,6 +3,7 @@ package trace
 import (
 	"slices"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
@@ -96,9 +97,9 @@ func (w *World) systemOf(m *locate.Machine) (system parse.GuestSystem) {
 	switch node, err := m.Guest.In.At(m.Node); {
 	case err != nil:
 	case m.Kind == services.VM:
-		system = w.Session.Isolated().VMOverview(node, m.Guest).System
+		system = collect.ReadVMOverview(w.Session.Isolated(), node, m.Guest).System
 	default:
-		system, _ = w.Session.Isolated().GuestSystem(node, m.Guest)
+		system, _ = collect.ReadSystem(w.Session.Isolated(), node, m.Guest)
 	}
 	return system
 }

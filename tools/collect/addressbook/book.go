@@ -74,7 +74,7 @@ func Read(s *collect.Session, on string) (*Book, error) {
 		return nil, err
 	}
 	s.Ahead("mounts", "addresses", "routes", "neighbours", "named-addresses")
-	inv, err := s.Inventory(collect.NeedConfigs | collect.NeedCluster | collect.NeedLive)
+	inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedCluster|collect.NeedLive)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func FromInventory(s *collect.Session, inv *collect.Inventory, segment *model.Se
 		b.miss("the profile's declarations, because it cannot be read any more")
 	}
 	var nodes []*nodeNet
-	sites, _ := s.SitesOf(inv, "")
+	sites, _ := collect.ChooseSites(s, inv, "")
 	collect.Together(
 		func() { nodes = collect.Each(sites, b.read) },
 		func() { collect.Parallel(inv.Clusters, func(_ int, c *collect.Cluster) { b.readSDN(c) }) },

@@ -26,7 +26,7 @@ func (b *Book) nameContainer(v model.AddressView) {
 		return
 	}
 	places := b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic)))
-	for _, p := range b.s.AskDocker(onlyRoot(show.Only(places, func(p *collect.DockerPlace) bool { return b.mayHaveContainerAt(p, v) }))) {
+	for _, p := range collect.ReadContainers(b.s, onlyRoot(show.Only(places, func(p *collect.DockerPlace) bool { return b.mayHaveContainerAt(p, v) }))) {
 		b.containersOf(p, nil)
 	}
 	if slices.ContainsFunc(b.holders[v.Address], isNamed) { // what is remembered of running guests is outdated

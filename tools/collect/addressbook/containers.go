@@ -20,7 +20,7 @@ import (
 // mayHaveContainers are the docker hosts, the containers of Proxmox that run, and the VMs
 // among guests whose agent can be asked.
 func (b *Book) mayHaveContainers(guests []*collect.DynamicNIC) []*collect.DockerPlace {
-	places := slices.DeleteFunc(b.s.AllDockerPlaces(b.inv), func(p *collect.DockerPlace) bool {
+	places := slices.DeleteFunc(collect.AllDockerPlaces(b.s, b.inv), func(p *collect.DockerPlace) bool {
 		return p.Guest != nil && (p.Guest.Type != "lxc" || p.Off())
 	})
 	for _, d := range show.Only(guests, hasAgent) {
@@ -38,7 +38,7 @@ func (b *Book) nodesThemselves() {
 		switch {
 		case err != nil:
 			b.miss("containers running directly on node %s: %s", n.Node, collect.AsError(err).Message)
-		case len(found) > 0 && !b.s.IsDockerHost(n.entry):
+		case len(found) > 0 && !collect.IsDockerHost(b.s, n.entry):
 			b.miss("%s containers running directly on node %s; add the node to docker_hosts", strings.Join(found, " and "), n.Node)
 		}
 	})
@@ -53,7 +53,7 @@ func (b *Book) containers(places []*collect.DockerPlace) {
 	copies := copyPlaces(places)
 	var stacks []stackread.Runtime
 	collect.Together(func() {
-		runtimes = b.s.AskDocker(onlyRoot(places))
+		runtimes = collect.ReadContainers(b.s, onlyRoot(places))
 		stacks = stackread.Of(b.s, runtimes, collect.WaitUntilSure)
 	}, func() { surveys = collect.Each(copies, b.surveyRuntimes) })
 	byMachine := maps.Collect(show.Groups(runtimes, func(p *collect.DockerPlace) model.Where { return p.Place.Where }))
@@ -100,8 +100,8 @@ type runtimeSurvey struct {
 }
 
 func (b *Book) surveyRuntimes(place *collect.DockerPlace) (found runtimeSurvey) {
-	query := workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(place)}
-	running, err := query.Runtimes() // AskDocker reports a failure
+	query := workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, place)}
+	running, err := query.Runtimes() // ReadContainers reports a failure
 	if err == nil && running.Docker == parse.Present {
 		if found.reserved, err = b.directory.ReadNetworks(place, query); err != nil && !collect.IsUnrecorded(err) {
 			b.miss("Docker's networks in %s: %s", place.Name(), collect.AsError(err).Message)
@@ -159,7 +159,7 @@ func isBuiltIn(network string) bool {
 // doubtUndescribed notes the networks on which a container that Docker cannot inspect may have a fixed address.
 func (b *Book) doubtUndescribed(p *collect.DockerPlace) {
 	read := sync.OnceValue(func() map[string]guestaddresses.DockerNetwork {
-		networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(p)}) // unread ones stay in doubt
+		networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, p)}) // unread ones stay in doubt
 		return networks
 	})
 	for _, c := range p.Undescribed {

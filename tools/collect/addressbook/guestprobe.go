@@ -50,7 +50,7 @@ func (b *Book) vantagesOn(n *nodeNet) (found []*vantage) {
 	if len(guests) == 0 {
 		return nil
 	}
-	namespaces, err := b.s.Isolated().ContainerNetworks(n.entry) // a guest that was not read is no vantage for IPv4
+	namespaces, err := collect.ReadContainerNetworks(b.s.Isolated(), n.entry) // a guest that was not read is no vantage for IPv4
 	if err != nil && !collect.CauseOf(err).IsLimit() {
 		b.s.Miss(n.Node, err)
 	}

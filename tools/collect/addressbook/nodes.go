@@ -84,7 +84,7 @@ func (b *Book) read(at collect.Site) *nodeNet {
 	if m := at.Cluster.State.Members.Find(at.Node); m != nil {
 		n.ip, _ = netip.ParseAddr(m.IP)
 	}
-	e, why := b.s.EntryOf(at.Cluster, at.Node)
+	e, why := collect.EntryOf(b.s, at.Cluster, at.Node)
 	if n.entry = e; e == nil {
 		b.miss("the network of node %s: %s", at.Node, why)
 		return n
@@ -94,7 +94,7 @@ func (b *Book) read(at collect.Site) *nodeNet {
 		func() { n.routes = netOf(b, n, "routes", parse.Routes) },
 		func() { n.seen = n.neighbours(netOf(b, n, "neighbours", parse.Neighbours)) },
 		func() { n.named = netOf(b, n, "named-addresses", parse.NamedAddresses) },
-		func() { n.mounts = b.s.Mounts(at.Cluster, at.Node) },
+		func() { n.mounts = collect.ReadMounts(b.s, at.Cluster, at.Node) },
 	)
 	// Only where a VLAN-aware bridge has an address is it asked into which VLAN it puts
 	// the node itself.

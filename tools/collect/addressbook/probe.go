@@ -154,7 +154,7 @@ func (b *Book) askGuests(nics []*collect.DynamicNIC, observe func([]*collect.Dyn
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
 	unsearched := copyPlaces(show.Only(places, func(p *collect.DockerPlace) bool { return p.Place.Type != "lxc" }))
-	b.s.Declare(collect.EarlyInspection, collect.SparingSearch)
+	collect.Declare(b.s, collect.EarlyInspection, collect.SparingSearch)
 	collect.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },
@@ -202,8 +202,8 @@ func hasAgent(d *collect.DynamicNIC) bool {
 func (b *Book) observeAfterSearch(guests []*collect.DynamicNIC) {
 	collect.Parallel(guests, func(i int, d *collect.DynamicNIC) {
 		if hasAgent(d) {
-			query := workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(collect.NewDockerPlace(d.Place))}
-			_, _ = query.Runtimes() // AskDocker reports a failure
+			query := workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, collect.NewDockerPlace(d.Place))}
+			_, _ = query.Runtimes() // ReadContainers reports a failure
 		}
 		b.observe(guests[i : i+1])
 	})

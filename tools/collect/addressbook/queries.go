@@ -95,7 +95,7 @@ func (b *Book) runsContainers(p *collect.DockerPlace) bool {
 	if p.Reach() != nil {
 		return false
 	}
-	runtimes, _ := b.s.Isolated().Runtimes(p.Machine)
+	runtimes, _ := collect.ReadRuntimes(b.s.Isolated(), p.Machine)
 	return runtimes.Docker == parse.Present || runtimes.Podman == parse.Present
 }
 

@@ -66,7 +66,7 @@ func (b *Book) missWithin(r stackread.Runtime, scope stackstate.Scope, doubt str
 		b.miss("%s", doubt)
 		return
 	}
-	networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(r.DockerPlace)}) // surveyRuntimes reports a failure
+	networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, r.DockerPlace)}) // surveyRuntimes reports a failure
 	for _, network := range networks {
 		for _, subnet := range network.Subnets {
 			isPublic := subnet.Addr().Is4() && !subnet.Addr().IsPrivate()

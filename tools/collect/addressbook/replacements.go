@@ -44,7 +44,7 @@ func (b *Book) searchTasks(p *collect.Place, g profiles.DeclaredGuest) string {
 		if err != nil {
 			return collect.Heard[parse.TaskLog]{Ok: name != p.Node} // a node that is off is missing from every answer anyway
 		}
-		return b.s.Isolated().Tasks(node)
+		return collect.ReadTasks(b.s.Isolated(), node)
 	})
 	own := slices.Index(nodes, p.Node)
 	switch {

@@ -47,7 +47,7 @@ func Load(s *collect.Session) *normal.Baseline {
 		s.Note("", collect.Errorf(show.Config, "cannot read the baseline: %s", loaded.err).WithCause(show.CauseStateUnsaved))
 	}
 	type renamedKey struct{ inv *collect.Inventory }
-	inv := s.Last()
+	inv := collect.LastInventory(s)
 	renamed, _ := collect.Once(s, renamedKey{inv}, func() (*normal.Baseline, error) { return loaded.baseline.Renamed(inv.FormerNames()), nil })
 	return renamed
 }
@@ -70,7 +70,7 @@ func Known(s *collect.Session) (hosts []services.Host, ok bool) {
 	if b == nil {
 		return nil, false
 	}
-	for _, h := range survey.Hosts(s, s.Last()) {
+	for _, h := range survey.Hosts(s, collect.LastInventory(s)) {
 		if record, known := b.For(h); known {
 			hosts = append(hosts, record.Recall(h))
 		}
@@ -86,7 +86,7 @@ func Learn(s *collect.Session, hosts []services.Host) {
 		return
 	}
 	err := storeIn(s.History).update(loaded, s.Begun, func(b *normal.Baseline) (*normal.Baseline, error) {
-		learned := b.Renamed(s.Last().FormerNames()).Learn(hosts, s.Begun)
+		learned := b.Renamed(collect.LastInventory(s).FormerNames()).Learn(hosts, s.Begun)
 		rememberNames(s, learned)
 		return learned, nil
 	})

@@ -47,7 +47,7 @@ func graphOf(s *collect.Session, inv *collect.Inventory, hosts []services.Host, 
 		}
 		resolvers := collect.By(c.Nodes(), func(node string) (byVMID map[int]parse.Resolvers) {
 			if e, err := c.At(node); err == nil && readsResolvers {
-				byVMID, _ = quiet.ContainerResolvers(e)
+				byVMID, _ = collect.ReadResolvers(quiet, e)
 			}
 			return byVMID
 		})

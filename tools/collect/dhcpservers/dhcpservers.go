@@ -38,7 +38,7 @@ type Unsearched struct {
 }
 
 // Find returns the servers in the places that run. It changes no place and records no problem.
-// Beyond the survey that [collect.Session.AskDocker] makes too, only a server in a VM starts Perl.
+// Beyond the survey that [collect.ReadContainers] makes too, only a server in a VM starts Perl.
 func Find(s *collect.Session, places []*collect.DockerPlace) (servers []Server, unsearched []Unsearched) {
 	s = s.ForCheck().Isolated()
 	found, errs := make([][]Server, len(places)), make([]error, len(places))
@@ -83,7 +83,7 @@ func (m *machine) servers() (all []Server) {
 		case !isKnown:
 			server.Unread = "only dnsmasq, Pi-hole, AdGuard Home and Kea can be read"
 		case i >= withDHCP:
-			out, err := m.s.DHCPFiles(m.entry, m.guest, pid, program.Format)
+			out, err := collect.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
 			if collect.CauseOf(err) == show.CauseNotRecorded {
 				continue
 			}
@@ -91,7 +91,7 @@ func (m *machine) servers() (all []Server) {
 				server.UnreadRecords, server.RecordsFailed = collect.AsError(err).Message, !collect.CauseOf(err).IsLimit()
 			}
 		default:
-			out, err := m.s.DHCPFiles(m.entry, m.guest, pid, program.Format)
+			out, err := collect.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
 			if server.Allocations, server.Unread = program.Read(out, m.s.Judged); err != nil {
 				server.Unread = collect.AsError(err).Message
 			}

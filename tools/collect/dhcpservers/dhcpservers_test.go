@@ -22,8 +22,8 @@ import (
 func find(t *testing.T, sc fixtures.Scenario, spoil fixtures.Spoil) (servers []dhcpservers.Server, unsearched []dhcpservers.Unsearched, perl int) {
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: spoil})
 	harness.InSession(t, env, func(s *collect.Session) error {
-		places, _, err := s.DockerPlaces("", "")
-		s.AskDocker(places)
+		places, _, err := collect.FindDockerPlaces(s, "", "")
+		collect.ReadContainers(s, places)
 		before := len(harness.PerlCommands(t, env))
 		servers, unsearched = dhcpservers.Find(s, places)
 		perl = len(harness.PerlCommands(t, env)) - before

@@ -31,7 +31,7 @@ func (m *machine) search() (err error) {
 	if guest == nil {
 		return m.searchHost(m.place.Entry)
 	}
-	if host := m.s.FallbackHost(guest); host != nil {
+	if host := collect.FindFallbackHost(m.s, guest); host != nil {
 		return m.searchHost(host)
 	}
 	own := collect.NewDockerPlace(guest)
@@ -41,7 +41,7 @@ func (m *machine) search() (err error) {
 	if m.entry, m.guest = own.Entry, guest; guest.Type == "lxc" {
 		return m.searchLXC(own)
 	}
-	snapshot, err := m.s.VMSurvey(m.entry, guest)
+	snapshot, err := collect.ReadVMSurvey(m.s, m.entry, guest)
 	if err != nil {
 		return err
 	}
@@ -65,11 +65,11 @@ type processesKey struct{ node *collect.Entry }
 // searchLXC reads the node's processes, which costs most, only for a server or a container runtime.
 func (m *machine) searchLXC(p *collect.DockerPlace) error {
 	vmid := m.guest.VMID
-	networks, err := m.s.Sockets(m.entry)
+	networks, err := collect.ReadSockets(m.s, m.entry)
 	if err = cmp.Or(collect.ErrorFor(vmid, err), m.useOwnNetwork(networks[vmid])); err != nil {
 		return err
 	}
-	runtimes, err := m.s.Runtimes(p.Machine)
+	runtimes, err := collect.ReadRuntimes(m.s, p.Machine)
 	hasServer := slices.ContainsFunc(m.sockets, servesDHCP) || slices.ContainsFunc(m.sockets, servesDNS)
 	if runtimes.Docker != parse.Present && runtimes.Podman != parse.Present && !hasServer {
 		return err
@@ -90,7 +90,7 @@ func (m *machine) searchContainers() error {
 			first[id] = cmp.Or(first[id], pid)
 		}
 	}
-	networks, err := m.s.ContainerSockets(m.entry, slices.Sorted(maps.Values(first)))
+	networks, err := collect.ReadContainerSockets(m.s, m.entry, slices.Sorted(maps.Values(first)))
 	return cmp.Or(err, m.useNetworks(networks))
 }
 

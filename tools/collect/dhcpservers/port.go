@@ -37,7 +37,7 @@ func (p Port) IsClosedIn(s *collect.Session, guest *collect.Place) bool {
 
 // IsClosedOnNode is IsClosedIn for a node's own network namespace.
 func (p Port) IsClosedOnNode(s *collect.Session, node *collect.Entry) bool {
-	networks, _ := s.Isolated().Sockets(node) // an error may concern only a guest
+	networks, _ := collect.ReadSockets(s.Isolated(), node) // an error may concern only a guest
 	var m machine
 	return m.useOwnNetwork(networks[collect.NodeNamespace]) == nil && !slices.ContainsFunc(m.sockets, p.isOpen)
 }

@@ -29,7 +29,7 @@ func OfGuest(s *collect.Session, guest *collect.Place) (netfilter.Forwarding, er
 func read(s *collect.Session, place *collect.DockerPlace, command string) (netfilter.Forwarding, error) {
 	type key struct{ subject string }
 	return collect.Once(s, key{place.Place.Subject("")}, func() (netfilter.Forwarding, error) {
-		out, err := s.RunOn(place, "ip-forwarding")
+		out, err := collect.RunOn(s, place, "ip-forwarding")
 		if err != nil {
 			return nil, err
 		}

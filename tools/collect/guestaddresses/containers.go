@@ -19,7 +19,7 @@ func WithLANAddresses(s *collect.Session, places []*collect.DockerPlace) []*coll
 		answers := collect.Answers(own)
 		if guest != nil && slices.ContainsFunc(model.Containers(answers...), func(c model.Container) bool { return c.LAN != nil }) {
 			withoutSockets := survey.GuestFor(quiet, guest, answers, func(model.Container) bool { return false })
-			Remember(quiet, s.Last(), []services.Host{withoutSockets}, answers)
+			Remember(quiet, collect.LastInventory(s), []services.Host{withoutSockets}, answers)
 		}
 	}
 	return places

@@ -14,10 +14,10 @@ import (
 
 // This file asks guests themselves for their addresses, which can start Perl.
 
-// ReadInterfaces is [collect.Session.Observed], and learns the result. It takes a guest without any address for
+// ReadInterfaces is [collect.ReadInterfaces], and learns the result. It takes a guest without any address for
 // one that is still starting.
 func (d Directory) ReadInterfaces(s *collect.Session, p *collect.Place) ([]parse.GuestInterface, error) {
-	found, err := s.Observed(p)
+	found, err := collect.ReadInterfaces(s, p)
 	if p.Status == model.Running && !collect.CauseOf(err).IsLimit() {
 		d.Learn(p, Attempt, nil)
 	}

@@ -88,7 +88,7 @@ func (d Directory) IsLeftover(n model.NeighbourSeen) bool {
 
 func (d Directory) wasJustDestroyed(nic guestNIC) bool {
 	node, err := d.clusterOf(nic).At(nic.Node)
-	return err == nil && slices.ContainsFunc(d.s.Isolated().Tasks(node).Value.Tasks, func(task parse.Task) bool {
+	return err == nil && slices.ContainsFunc(collect.ReadTasks(d.s.Isolated(), node).Value.Tasks, func(task parse.Task) bool {
 		isRecent := d.s.Begun.Sub(time.Unix(task.Start, 0)).Abs() < reachableFor
 		return isRecent && model.ValueOr(task.VMID, 0) == nic.VMID && model.TaskAction(task.Type) == "destroy"
 	})

@@ -107,7 +107,7 @@ func (d Directory) readNamespace(p *collect.Place) {
 	if err != nil {
 		return
 	}
-	networks, _ := d.s.Isolated().Sockets(node) // the other sources remain
+	networks, _ := collect.ReadSockets(d.s.Isolated(), node) // the other sources remain
 	if own := networks[collect.NodeNamespace]; own != nil {
 		d.noteNode(p.Node, own.Addresses)
 	}

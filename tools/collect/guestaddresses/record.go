@@ -232,7 +232,7 @@ func (d Directory) ReadInLastRun(p *collect.Place, source Source, nic parse.Gues
 	if err != nil || r.Node != p.Node || p.Status == model.Unknown || len(r.Entries) >= mostEntries || nic.MAC != "" && !slices.Contains(r.MACs, nic.MAC) {
 		return false
 	}
-	log := d.s.Isolated().Tasks(node)
+	log := collect.ReadTasks(d.s.Isolated(), node)
 	reachesBack := false
 	for _, task := range log.Value.Tasks {
 		if task.Start <= r.NodeTime {

@@ -70,7 +70,7 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 		row.OS = cmp.Or(row.OS, p.Config.Current.OSType)
 		return collect.NotInspectable(p.Subject(), "only guests with APT are supported")
 	}
-	state, err := s.GuestAptState(e, p)
+	state, err := collect.ReadAptState(s, e, p)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 	if lacksMemory(p.Guest) {
 		return errLowMemory
 	}
-	packages, err := s.GuestAptPackages(e, p)
+	packages, err := collect.ReadAptPackages(s, e, p)
 	if err != nil {
 		return err
 	}
@@ -92,9 +92,9 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 
 // osName is empty if the release cannot be read. The commands that follow report why.
 func osName(s *collect.Session, e *collect.Entry, p *collect.Place) string {
-	system, _ := s.GuestSystem(e, p)
+	system, _ := collect.ReadSystem(s, e, p)
 	if system.OS.ID == "" {
-		system.OS, _ = s.LinkedOSRelease(e, p)
+		system.OS, _ = collect.ReadLinkedOSRelease(s, e, p)
 	}
 	if support, known := model.SupportOf(system.OS); known {
 		return support.Name

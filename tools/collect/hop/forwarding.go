@@ -48,7 +48,7 @@ func (in *inspection) dockerHostOf(e end) *collect.Entry {
 			return host
 		}
 	}
-	return in.s.FallbackHost(e.guest)
+	return collect.FindFallbackHost(in.s, e.guest)
 }
 
 func (in *inspection) nodeOf(e end) *collect.Entry {

@@ -144,10 +144,10 @@ func (in *inspection) read(h services.Host) end {
 	}
 	e.guest, e.node = guest, node
 	if h.Kind == services.LXC {
-		networks, _ := in.s.ContainerNetworks(node)
+		networks, _ := collect.ReadContainerNetworks(in.s, node)
 		e.network = networks[h.VMID]
 	} else if in.State == MayFail || in.State == Untested && e.publishes(in.Port) {
-		e.network, _ = in.s.VMNetwork(node, guest)
+		e.network, _ = collect.ReadVMNetwork(in.s, node, guest)
 	}
 	return e
 }

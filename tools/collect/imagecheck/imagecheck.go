@@ -27,7 +27,7 @@ func Report(s *collect.Session, places []*collect.DockerPlace, flag *bool, shell
 	for _, p := range places {
 		p.Brief = true
 	}
-	places = s.AskDocker(places)
+	places = collect.ReadContainers(s, places)
 	daemons := collect.Each(places, func(p *collect.DockerPlace) *imageupdates.Daemon { return readDaemon(s, p) })
 	profile := permission(s, flag)
 	containers, images := candidates(daemons, profile.RegistriesExclude)
@@ -58,7 +58,7 @@ func Report(s *collect.Session, places []*collect.DockerPlace, flag *bool, shell
 func Versions(s *collect.Session, place *collect.DockerPlace) map[string]string {
 	place.Brief = true
 	versions := map[string]string{}
-	for _, p := range s.AskDocker([]*collect.DockerPlace{place}) {
+	for _, p := range collect.ReadContainers(s, []*collect.DockerPlace{place}) {
 		for _, c := range readDaemon(s, p).Containers {
 			versions[c.Name] = c.Version
 		}
@@ -101,7 +101,7 @@ func readImages(s *collect.Session, p *collect.DockerPlace) (*imageupdates.Daemo
 		}
 	}
 	slices.Sort(ids)
-	out, err := s.InspectImages(p, slices.Compact(ids))
+	out, err := collect.InspectImages(s, p, slices.Compact(ids))
 	images, malformed := imageupdates.ParseImages(out)
 	if err == nil && malformed != nil {
 		err = collect.Unread("image inspect", malformed)
@@ -158,13 +158,13 @@ func lookUp(s *collect.Session, containers []*imageupdates.Container, images []r
 
 // hasMirror only adds a remark, so a failure is not reported.
 func hasMirror(s *collect.Session, p *collect.DockerPlace) bool {
-	sections, _ := workloadread.Query{Session: s.Isolated(), Place: s.WithFallback(p)}.DaemonSettings()
+	sections, _ := workloadread.Query{Session: s.Isolated(), Place: collect.WithFallback(s, p)}.DaemonSettings()
 	return len(sections) > 0 && slices.Contains(sections[0].Withheld, "registry_mirrors")
 }
 
 // envFiles reports no failure, because the advice then warns that the paths are unknown.
 func envFiles(s *collect.Session, p *collect.DockerPlace) []byte {
-	out, err := s.Isolated().RunOn(s.WithFallback(p), "docker-env-files")
+	out, err := collect.RunOn(s.Isolated(), collect.WithFallback(s, p), "docker-env-files")
 	if err != nil {
 		return nil
 	}

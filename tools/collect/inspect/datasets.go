@@ -19,7 +19,7 @@ func (r *reader) datasets() {
 	if r.entry == nil {
 		return
 	}
-	pools, err := r.s.QueryablePools(r.Cluster, r.entry)
+	pools, err := collect.FindQueryablePools(r.s, r.Cluster, r.entry)
 	r.miss(err)
 	var all []parse.Dataset
 	if len(pools) > 0 {
@@ -109,7 +109,7 @@ func (t diskTracer) tracePath(file string) bool {
 			t.holders[d.Name] = true
 		}
 	}
-	switch mount := model.MountOf(t.s.Mounts(t.Cluster, t.Node), file); {
+	switch mount := model.MountOf(collect.ReadMounts(t.s, t.Cluster, t.Node), file); {
 	case mount == nil:
 		return false
 	case mount.Type == "zfs":

@@ -46,13 +46,13 @@ func (r *reader) usedSpace() (map[string]int64, error) {
 		}
 		return used, err
 	case r.Guest.Type == "lxc":
-		filesystems, err := r.s.ContainerFilesystems(r.entry, r.Guest)
+		filesystems, err := collect.ReadContainerFilesystems(r.s, r.entry, r.Guest)
 		for _, f := range filesystems {
 			add(f.Mountpoint, &f.Used)
 		}
 		return used, err
 	}
-	measured, _, err := r.s.VMFilesystems(r.entry, r.Guest)
+	measured, _, err := collect.ReadVMFilesystems(r.s, r.entry, r.Guest)
 	if measured != nil {
 		for _, f := range measured.Filesystems {
 			add(f.Mountpoint, f.Used)
@@ -80,7 +80,7 @@ func (r *reader) tree() (machine.Tree, error) {
 	var out collect.Output
 	var err error
 	if r.Guest == nil {
-		out, err = r.s.RunOn(collect.NewDockerHost(r.entry), command)
+		out, err = collect.RunOn(r.s, collect.NewDockerHost(r.entry), command)
 	} else {
 		out, err = r.runInGuest(command)
 	}

@@ -152,7 +152,7 @@ func (r *reader) runInGuest(command machine.GuestCommand) (collect.Output, error
 	if r.guestIsOff() {
 		return collect.Output{}, r.notInspectable(r.Guest.Who() + " is " + r.Guest.Status + ", so nothing inside it can be read")
 	}
-	return r.s.RunOn(collect.NewDockerPlace(r.Guest), string(command))
+	return collect.RunOn(r.s, collect.NewDockerPlace(r.Guest), string(command))
 }
 
 // failure is the error for a command that printed nothing of use.

@@ -28,10 +28,10 @@ func (r *reader) mounts() {
 	r.miss(err)
 	var system parse.GuestSystem
 	if err == nil {
-		system.Fstab, err = r.s.GuestFstab(r.entry, r.Guest)
+		system.Fstab, err = collect.ReadFstab(r.s, r.entry, r.Guest)
 		r.missFstab(err)
 	} else if r.mayFallBack(err) {
-		system, _ = r.s.Isolated().GuestSystem(r.entry, r.Guest) // the result is incomplete already
+		system, _ = collect.ReadSystem(r.s.Isolated(), r.entry, r.Guest) // the result is incomplete already
 		for _, m := range system.Mounts {
 			tables.Mounts = append(tables.Mounts, machine.Mount{Target: m.Target, Type: m.Type, ReadOnly: m.ReadOnly})
 		}

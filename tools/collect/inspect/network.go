@@ -127,7 +127,7 @@ func (r *reader) guestNetwork() {
 func (r *reader) addBasicNetwork(tables *machine.Tables) {
 	quiet := r.s.Isolated()
 	if tables.Links == nil {
-		interfaces, _ := quiet.Observed(r.Guest)
+		interfaces, _ := collect.ReadInterfaces(quiet, r.Guest)
 		for _, i := range interfaces {
 			tables.Links = append(tables.Links, machine.Link{Name: i.Name, MAC: i.MAC, Addresses: i.Addresses})
 		}
@@ -136,13 +136,13 @@ func (r *reader) addBasicNetwork(tables *machine.Tables) {
 		return
 	}
 	if tables.DNS == nil {
-		resolvers, _ := quiet.ContainerResolvers(r.entry)
+		resolvers, _ := collect.ReadResolvers(quiet, r.entry)
 		if own, found := resolvers[r.Guest.VMID]; found {
 			tables.DNS = &machine.DNS{Servers: own.Servers, Upstreams: own.ResolvedServers}
 		}
 	}
 	if tables.Routes == nil {
-		networks, _ := quiet.ContainerNetworks(r.entry)
+		networks, _ := collect.ReadContainerNetworks(quiet, r.entry)
 		for _, route := range networks[r.Guest.VMID].Routes {
 			if route.Destination.IsUnspecified() && !route.Gateway.IsUnspecified() {
 				tables.Routes = append(tables.Routes, parse.Route{Gateways: []netip.Addr{route.Gateway}, Devs: []string{route.Interface}})

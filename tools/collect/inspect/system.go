@@ -6,7 +6,7 @@ import (
 	"pvelens/tools/parse/machine"
 )
 
-// guestSystem reads a guest's fstab and OS release. Unlike [collect.Session.GuestSystem], it does not
+// guestSystem reads a guest's fstab and OS release. Unlike [collect.ReadSystem], it does not
 // search a VM's processes first, which would take another request.
 func guestSystem(s *collect.Session, guest *collect.Place) (parse.GuestSystem, error) {
 	place := collect.NewDockerPlace(guest)
@@ -14,9 +14,9 @@ func guestSystem(s *collect.Session, guest *collect.Place) (parse.GuestSystem, e
 		return parse.GuestSystem{}, err
 	}
 	if guest.Type == "lxc" {
-		return s.GuestSystem(place.Entry, guest)
+		return collect.ReadSystem(s, place.Entry, guest)
 	}
-	out, err := s.RunOn(place, "system-files")
+	out, err := collect.RunOn(s, place, "system-files")
 	if err != nil {
 		return parse.GuestSystem{}, err
 	}
@@ -37,7 +37,7 @@ func OSRelease(s *collect.Session, guest *collect.Place) (parse.OSRelease, error
 		return system.OS, nil
 	}
 	if entry, lost := guest.In.At(guest.Node); lost == nil && (err == nil || collect.CauseOf(err).IsLimit()) {
-		if linked, linkErr := s.LinkedOSRelease(entry, guest); linked.ID != "" || linkErr != nil {
+		if linked, linkErr := collect.ReadLinkedOSRelease(s, entry, guest); linked.ID != "" || linkErr != nil {
 			return linked, linkErr
 		}
 	}
@@ -60,7 +60,7 @@ func readDNSServers(s *collect.Session, guest *collect.Place) (machine.DNS, erro
 		return machine.DNS{}, err
 	}
 	if guest.Type == "lxc" {
-		all, _ := s.Isolated().ContainerResolvers(place.Entry) // the other way reports a failure
+		all, _ := collect.ReadResolvers(s.Isolated(), place.Entry) // the other way reports a failure
 		if own := all[guest.VMID]; len(own.Servers) > 0 {
 			return machine.DNS{Servers: own.Servers, Upstreams: own.ResolvedServers}, nil
 		}

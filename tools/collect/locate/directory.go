@@ -169,7 +169,7 @@ func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 		var runtimes []model.RuntimeAnswer
 		if place := d.runtimes[m.Subject]; place != nil {
 			wait := d.readAhead(*m, routesFollow)
-			runtimes = collect.Answers(d.s.AskDocker([]*collect.DockerPlace{place}))
+			runtimes = collect.Answers(collect.ReadContainers(d.s, []*collect.DockerPlace{place}))
 			wait()
 		}
 		switch {
@@ -201,8 +201,8 @@ func (d *Directory) readFailedUnits(machines []*Machine) {
 		if m.Kind != services.VM || !m.Has(services.ProcessesPart) {
 			return
 		}
-		e, _ := m.Site.Cluster.At(m.Site.Node) // it has answered
-		units, _ := d.s.GuestUnits(e, m.Guest) // without them, fewer names are known
+		e, _ := m.Site.Cluster.At(m.Site.Node)         // it has answered
+		units, _ := collect.ReadUnits(d.s, e, m.Guest) // without them, fewer names are known
 		for _, unit := range units {
 			name := show.Clean(unit.Name)
 			if unit.SubState != "running" && unit.LoadState == "loaded" && Find(m.Known(), name) == nil {

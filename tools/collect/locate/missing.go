@@ -31,7 +31,7 @@ func Explain(s *collect.Session, err error) error {
 		return fate
 	}
 	var stopped []string
-	for _, p := range collect.Each(placesToSearch(s, missing.Sought), s.ListRootRuntime) {
+	for _, p := range collect.ListRootRuntimes(s, placesToSearch(s, missing.Sought)) {
 		if isDockerStopped(p) {
 			stopped = append(stopped, p.Name())
 		}
@@ -56,11 +56,11 @@ func Recall(s *collect.Session, sought show.Sought) *collect.Error {
 	if fate := takenDown(s, sought); fate != nil {
 		return fate
 	}
-	hosts := model.Index(survey.Hosts(s, s.Last()), func(h *services.Host) string { return h.Subject })
+	hosts := model.Index(survey.Hosts(s, collect.LastInventory(s)), func(h *services.Host) string { return h.Subject })
 	var latest *collect.Error
 	var latestAt time.Time
 	for _, p := range placesToSearch(s, sought) {
-		seen := s.SeenContainers(p)
+		seen := collect.LoadSeenContainers(s, p)
 		if h := hosts[p.Place.Subject("")]; h != nil {
 			seen = append(seen, seenByScans(s, *h, seen)...)
 		}
@@ -69,7 +69,7 @@ func Recall(s *collect.Session, sought show.Sought) *collect.Error {
 			continue
 		}
 		last := slices.MaxFunc(matches, func(a, b collect.SeenContainer) int { return a.LastSeen.Compare(b.LastSeen) })
-		if e := fateOf(s.ListRootRuntime(p), kind, last); e != nil && last.LastSeen.After(latestAt) {
+		if e := fateOf(collect.ListRootRuntime(s, p), kind, last); e != nil && last.LastSeen.After(latestAt) {
 			latest, latestAt = e, last.LastSeen
 		}
 	}
@@ -82,7 +82,7 @@ func placesToSearch(s *collect.Session, sought show.Sought) []*collect.DockerPla
 	if !isOfDocker || !containerName.MatchString(sought.Name) {
 		return nil
 	}
-	return show.Only(s.Isolated().AllDockerPlaces(s.Last()), func(p *collect.DockerPlace) bool {
+	return show.Only(collect.AllDockerPlaces(s.Isolated(), collect.LastInventory(s)), func(p *collect.DockerPlace) bool {
 		return sought.Machine == "" || sought.Machine == p.Place.Subject("")
 	})
 }
@@ -138,12 +138,12 @@ func fateOf(p *collect.DockerPlace, kind userinput.Kind, last collect.SeenContai
 }
 
 func goneGuest(s *collect.Session, sought show.Sought) *collect.Error {
-	inv := s.Last()
+	inv := collect.LastInventory(s)
 	if inv == nil || sought.Machine != "" || sought.Kind != "" && sought.Kind != userinput.KindGuest {
 		return nil
 	}
 	for _, c := range inv.Clusters {
-		for _, g := range s.GoneGuests(c) {
+		for _, g := range collect.LoadGoneGuests(s, c) {
 			if strconv.Itoa(g.VMID) == sought.Name || strings.EqualFold(g.Name, sought.Name) {
 				return collect.Errorf(show.NotFound, "%s is gone; it was last seen%s", show.Guest(g.Type, g.VMID, g.Name), sighting{at: g.LastSeen}.when()).
 					WithCause(show.CauseGone).WithHint("list_guests shows all guests")

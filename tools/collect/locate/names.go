@@ -73,7 +73,7 @@ func Resolve(s *collect.Session, inv *collect.Inventory, text string) (Match, er
 // outline returns a directory that knows only the inventory.
 func outline(s *collect.Session, inv *collect.Inventory) *Directory {
 	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*collect.DockerPlace{}}
-	for _, place := range d.s.ScannedDockerPlaces(inv) {
+	for _, place := range collect.ScannedDockerPlaces(d.s, inv) {
 		d.runtimes[place.Place.Subject("")] = place
 	}
 	hosts := model.Index(survey.Hosts(d.s, inv), func(h *services.Host) string { return h.Subject })
@@ -86,7 +86,7 @@ func outline(s *collect.Session, inv *collect.Inventory) *Directory {
 			d.machines = append(d.machines, &Machine{Host: model.ValueOr(hosts[p.Subject()], template), Site: collect.Site{Cluster: c, Node: p.Node}, Guest: p})
 		}
 	}
-	for _, e := range s.DockerHosts() {
+	for _, e := range collect.DockerHosts(s) {
 		d.machines = append(d.machines, &Machine{Host: *hosts[model.Where{Host: e.Dest}.Subject("")], Docker: e})
 	}
 	return d
@@ -126,9 +126,9 @@ func (d *Directory) listContainers(m *Machine) {
 	switch place := d.runtimes[m.Subject]; {
 	case place == nil:
 	case m.Guest != nil:
-		m.Host = survey.ContainersOnly(d.s, m.Guest, d.s.ListContainers(m.Guest))
+		m.Host = survey.ContainersOnly(d.s, m.Guest, collect.ListContainers(d.s, m.Guest))
 	default:
-		m.Host = survey.DockerHost(d.s, m.Docker, collect.Answers(d.s.AskDocker([]*collect.DockerPlace{place})))
+		m.Host = survey.DockerHost(d.s, m.Docker, collect.Answers(collect.ReadContainers(d.s, []*collect.DockerPlace{place})))
 	}
 }
 

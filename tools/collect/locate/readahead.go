@@ -34,18 +34,18 @@ func (d *Directory) readAhead(m Machine, withRoutes bool) (wait func()) {
 // readListed knows only the list of the VM's containers.
 func (d *Directory) readListed(s *collect.Session, m Machine, withRoutes bool) {
 	e, err := m.Site.Cluster.At(m.Site.Node)
-	if err != nil || s.FallbackHost(m.Guest) != nil {
+	if err != nil || collect.FindFallbackHost(s, m.Guest) != nil {
 		return
 	}
 	var reads []func()
-	if withRoutes || s.Probing() {
+	if withRoutes || collect.AreProbesOn(s) {
 		reads = append(reads, func() { sites.ReadAhead(s, m.Guest, m.Host) })
 	}
 	if d.expected != "" && d.mayHoldSubject(&m) {
-		reads = append(reads, func() { s.ReadCheckup(m.Guest) })
+		reads = append(reads, func() { collect.ReadCheckup(s, m.Guest) })
 		// The logs of an outage are read after its probes.
 		if !d.expectsOutage && slices.Contains(m.Runtimes, services.Docker) {
-			reads = append(reads, func() { s.PreviewLogFiles(e, m.Guest) })
+			reads = append(reads, func() { collect.PreviewLogFiles(s, e, m.Guest) })
 		}
 	}
 	collect.Together(reads...)

@@ -46,10 +46,10 @@ func amongContainers(s *collect.Session, vm *collect.Place, match func(*Machine)
 	find := func(runtimes []model.RuntimeAnswer) []Target {
 		return match(&Machine{Host: survey.ContainersOnly(s, vm, runtimes), Site: collect.Site{Cluster: vm.In, Node: vm.Node}, Guest: vm})
 	}
-	found := find(s.ListContainers(vm))
+	found := find(collect.ListContainers(s, vm))
 	isDown := func(c services.Service) bool { return c.State != services.Running }
 	if len(found) == 1 && slices.ContainsFunc(found[0].Services, isDown) { // the list does not show whether it has a health check
-		found = find(collect.Answers(s.AskDocker([]*collect.DockerPlace{collect.NewDockerPlace(vm)})))
+		found = find(collect.Answers(collect.ReadContainers(s, []*collect.DockerPlace{collect.NewDockerPlace(vm)})))
 	}
 	if len(found) != 1 {
 		return Target{}, false
@@ -103,7 +103,7 @@ func OpenFor(s *collect.Session, inv *collect.Inventory, remembered []services.H
 		}
 		reads = append(reads, func() {
 			if e, err := vm.In.At(vm.Node); err == nil && vm.Routes(s).ReadsOverSSH() {
-				_, _ = s.Isolated().VMProcesses(e, vm) // entering the VM reports a failure
+				_, _ = collect.ReadVMProcesses(s.Isolated(), e, vm) // entering the VM reports a failure
 			}
 		})
 	}

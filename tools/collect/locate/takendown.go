@@ -39,7 +39,7 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 		return isStack(seen.Name) || slices.ContainsFunc(seen.Members, isMember)
 	}
 	places := show.Only(placesToSearch(s, sought), func(p *collect.DockerPlace) bool {
-		return slices.Contains(searchingTools, s.Tool) || slices.ContainsFunc(s.SeenStacks(p), wasSeen)
+		return slices.Contains(searchingTools, s.Tool) || slices.ContainsFunc(collect.LoadSeenStacks(s, p), wasSeen)
 	})
 	var fates []string
 	for i, stacks := range collect.Each(places, func(p *collect.DockerPlace) []stackstate.Stack { return stackread.Search(s, p).Removed() }) {
@@ -49,7 +49,7 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 			switch member := model.Find(stack.Former, isMember); {
 			case isStack(stack.Name):
 				fates = append(fates, fmt.Sprintf("stack %s%s was taken down; %s", show.ID(stack.Name), where, stack.Removal))
-			case member != nil && !slices.ContainsFunc(s.ListRootRuntime(places[i]).Containers, hasItsName):
+			case member != nil && !slices.ContainsFunc(collect.ListRootRuntime(s, places[i]).Containers, hasItsName):
 				fates = append(fates, fmt.Sprintf("container %s%s is gone, because its stack %s was taken down; %s", show.ID(member.Name), where, show.ID(stack.Name), stack.Removal))
 			}
 		}

@@ -81,7 +81,7 @@ func (r *reader) allContainers() (found []container) {
 			add(c)
 		}
 	}
-	runtimes, _ := r.s.LogRuntimes(r.Entry, r.Machine.Guest) // reading the files has reported it
+	runtimes, _ := collect.ReadLogRuntimes(r.s, r.Entry, r.Machine.Guest) // reading the files has reported it
 	if runtimes.Podman == parse.Present && !slices.Contains(r.Machine.Runtimes, services.Podman) {
 		err := collect.NotInspectable(r.Machine.Subject, "only what they wrote to the journal is shown").WithHint("give a container as the subject")
 		r.gaps = append(r.gaps, Gap{What: "Podman's logs and health checks", Err: err})

@@ -19,7 +19,7 @@ var phrasePatterns = sync.OnceValue(func() []*regexp.Regexp {
 	return show.Each(allowlist.LogPhrases(), func(p allowlist.LogPhrase) *regexp.Regexp { return regexp.MustCompile(p.Pattern) })
 })
 
-// KnownErrors is [collect.Session.JournalErrors] from the one read of a guest's journal that [Read]
+// KnownErrors is [collect.ReadJournalErrors] from the one read of a guest's journal that [Read]
 // makes too. ok is false if that is not allowed, fails, or does not reach back to since.
 func KnownErrors(s *collect.Session, e *collect.Entry, guest *collect.Place, since, until time.Time) (found []parse.LoggedError, ok bool) {
 	r := &reader{Request: Request{Machine: &locate.Machine{Guest: guest}, Entry: e}, s: s.Isolated(), logs: map[string]logtext.Log{}}

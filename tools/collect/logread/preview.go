@@ -21,7 +21,7 @@ func (r *reader) readPreview() bool {
 	if !r.PreviewSuffices || r.Machine.Guest == nil {
 		return false
 	}
-	reply, ok := r.s.PreviewLogFiles(r.Entry, r.Machine.Guest)
+	reply, ok := collect.PreviewLogFiles(r.s, r.Entry, r.Machine.Guest)
 	if ok {
 		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
 		r.mu.Lock()
@@ -31,13 +31,13 @@ func (r *reader) readPreview() bool {
 	return ok
 }
 
-// KnownContainerErrors is [collect.Session.DockerLogErrors] from the preview. ok is false if that may not
+// KnownContainerErrors is [collect.ReadLogErrors] from the preview. ok is false if that may not
 // cover the failure of each container, and found is then incomplete.
 func KnownContainerErrors(s *collect.Session, p *collect.DockerPlace, failed []model.Container) (found []parse.LoggedError, ok bool) {
 	if p.Guest == nil {
 		return nil, false
 	}
-	reply, ok := s.Isolated().PreviewLogFiles(p.Entry, p.Guest)
+	reply, ok := collect.PreviewLogFiles(s.Isolated(), p.Entry, p.Guest)
 	if !ok {
 		return nil, false
 	}

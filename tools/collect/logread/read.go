@@ -86,20 +86,20 @@ func (g Gap) Harmless() bool { return g.Err == collect.ErrNoJournal }
 // Allowed returns an error that says how to allow them, unless the logs of a machine may be read.
 func Allowed(s *collect.Session, m *locate.Machine) error {
 	if m.Guest != nil {
-		return s.LogsAllowed(nil, m.Guest)
+		return collect.CheckLogAccess(s, nil, m.Guest)
 	}
 	e, err := entryOf(s, m)
 	if err != nil {
 		e = &collect.Entry{Dest: m.Node}
 	}
-	return s.LogsAllowed(e, nil)
+	return collect.CheckLogAccess(s, e, nil)
 }
 
 func entryOf(s *collect.Session, m *locate.Machine) (*collect.Entry, error) {
 	if m.Docker != nil {
 		return m.Docker, nil
 	}
-	if e := s.FallbackHost(m.Guest); e != nil {
+	if e := collect.FindFallbackHost(s, m.Guest); e != nil {
 		return e, nil
 	}
 	if e := WithoutClusterFS(s, m); e != nil {
@@ -118,7 +118,7 @@ func entryOf(s *collect.Session, m *locate.Machine) (*collect.Entry, error) {
 // WithoutClusterFS returns the entry of a node that answers but has no /etc/pve, or nil. Its own
 // logs can still be read, unlike those of its guests.
 func WithoutClusterFS(s *collect.Session, m *locate.Machine) *collect.Entry {
-	for e, site := range s.WithoutClusterFS() {
+	for e, site := range collect.NodesWithoutClusterFS(s) {
 		if m.Guest == nil && site == m.Site {
 			return e
 		}
@@ -169,7 +169,7 @@ func (r *reader) connect() (err error) {
 	r.logs, r.containers = map[string]logtext.Log{}, map[string]container{}
 	m := r.Machine
 	if r.Entry != nil {
-		return r.s.LogsAllowed(r.Entry, nil)
+		return collect.CheckLogAccess(r.s, r.Entry, nil)
 	}
 	if err := Allowed(r.s, m); err != nil {
 		return err
@@ -180,7 +180,7 @@ func (r *reader) connect() (err error) {
 	if m.State == services.Stopped || m.State == services.Paused {
 		return collect.NotInspectable(m.Subject, "the guest is "+show.Clean(m.Guest.Status)+", and only a running guest can be read")
 	}
-	_, err = r.s.LogRuntimes(r.Entry, m.Guest)
+	_, err = collect.ReadLogRuntimes(r.s, r.Entry, m.Guest)
 	return err
 }
 
@@ -194,7 +194,7 @@ func (r *reader) commandsLeft() int {
 
 // run sends a command, and records its failure as the gap. ok is false if nothing arrived.
 func (r *reader) run(gap Gap, command collect.LogCommand, values ...string) (reply collect.LogReply, ok bool) {
-	reply, err := r.s.ReadLog(r.Entry, r.Machine.Guest, command, values...)
+	reply, err := collect.ReadLog(r.s, r.Entry, r.Machine.Guest, command, values...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sent++

@@ -26,7 +26,7 @@ func ReadServerTask(s *collect.Session, e *collect.Entry, task Task) (logtext.Lo
 	if model.IsConsole(task.Type) {
 		return logtext.Log{}, collect.Errorf(show.Refused, "the log of a console is never read")
 	}
-	reply, err := s.Isolated().ReadLog(e, nil, collect.BackupServerTaskLog, task.ID)
+	reply, err := collect.ReadLog(s.Isolated(), e, nil, collect.BackupServerTaskLog, task.ID)
 	if err != nil {
 		return logtext.Log{}, err
 	}

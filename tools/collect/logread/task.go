@@ -42,7 +42,7 @@ func ParseTask(upid string) (Task, error) {
 // ReadTask reads the log of a task from its node.
 func ReadTask(s *collect.Session, e *collect.Entry, task Task) (logtext.Log, error) {
 	s = s.Isolated()
-	reply, err := s.ReadLog(e, nil, collect.TaskLog, task.ID)
+	reply, err := collect.ReadLog(s, e, nil, collect.TaskLog, task.ID)
 	if err != nil {
 		return logtext.Log{}, err
 	}
@@ -52,7 +52,7 @@ func ReadTask(s *collect.Session, e *collect.Entry, task Task) (logtext.Log, err
 	}
 	read := logtext.Read{Host: task.Node, At: s.Begun, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}
 	isThis := func(t parse.Task) bool { return strings.HasPrefix(t.Name, task.ID+":") }
-	if listed := model.Find(s.Tasks(e).Value.Tasks, isThis); listed == nil {
+	if listed := model.Find(collect.ReadTasks(s, e).Value.Tasks, isThis); listed == nil {
 		read.Until = task.Start // it is too old to be running
 	} else if listed.End != nil {
 		read.Until = time.Unix(*listed.End, 0)

@@ -59,7 +59,7 @@ func newIndex(s *collect.Session, surveyed []services.Host, areLinked bool) *ind
 			remembered[i].Connections = append(remembered[i].Connections, seen)
 		}
 	}
-	hosts := merge(survey.Hosts(s, s.Last()), surveyed, remembered, areLinked)
+	hosts := merge(survey.Hosts(s, collect.LastInventory(s)), surveyed, remembered, areLinked)
 	x := &index{
 		byAddress: map[netip.Addr][]*services.Host{}, users: map[endpoint]string{}, unplaced: map[uint16]bool{}, checked: map[endpoint]bool{},
 	}
@@ -75,7 +75,7 @@ func newIndex(s *collect.Session, surveyed []services.Host, areLinked bool) *ind
 	for i := range hosts {
 		x.addConnections(&hosts[i])
 	}
-	x.addConfigured(deps.CollectWithoutResolvers(s, s.Last(), hosts), hosts)
+	x.addConfigured(deps.CollectWithoutResolvers(s, collect.LastInventory(s), hosts), hosts)
 	switch {
 	case !areLinked:
 		x.markChecked(remembered)

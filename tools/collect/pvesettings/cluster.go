@@ -174,8 +174,8 @@ func addReplicationState(s *collect.Session, c *collect.Cluster, job *settings.S
 	}
 	guest := c.State.Guests[owner]
 	job.Host = guest.Node
-	s.OfflineNodes(c, guest.Node)
-	e, _ := s.EntryOf(c, guest.Node)
+	collect.MissOfflineNodes(s, c, guest.Node)
+	e, _ := collect.EntryOf(s, c, guest.Node)
 	if e == nil {
 		return
 	}

@@ -97,7 +97,7 @@ func (from source) topic(note string, files ...sectionFile) Reader {
 // ofClusters reads all clusters at once, and labels their sections.
 func ofClusters(s *collect.Session, inv *collect.Inventory, read func(*collect.Cluster) []settings.Section) settings.Listing {
 	byCluster := collect.Each(inv.Clusters, func(c *collect.Cluster) []settings.Section {
-		s.OldFiles(c)
+		collect.MissOldFiles(s, c)
 		sections := read(c)
 		for i := range sections {
 			sections[i].Cluster = inv.Label(c)
@@ -109,9 +109,9 @@ func ofClusters(s *collect.Session, inv *collect.Inventory, read func(*collect.C
 
 // ofNodes reads what each node of a cluster has for itself.
 func ofNodes[T any](s *collect.Session, c *collect.Cluster, read func(e *collect.Entry, node string) []T) []T {
-	s.OfflineNodes(c, "")
+	collect.MissOfflineNodes(s, c, "")
 	return slices.Concat(collect.Each(c.Nodes(), func(node string) []T {
-		if e, _ := s.EntryOf(c, node); e != nil {
+		if e, _ := collect.EntryOf(s, c, node); e != nil {
 			return read(e, node)
 		}
 		return nil

@@ -50,7 +50,7 @@ func eachGuest(s *collect.Session, c *collect.Cluster, use func(parse.GuestRef, 
 // Guest reads the typed configuration of one guest, and all its settings, which may be nil. A gate
 // that is too old for those leaves the result complete.
 func Guest(s *collect.Session, p *collect.Place) (config *parse.GuestConfig, whole *settings.Section, err error) {
-	collect.Together(func() { config, err = s.ConfigOf(p) }, func() { whole = guestSection(s, p) })
+	collect.Together(func() { config, err = collect.ReadConfig(s, p) }, func() { whole = guestSection(s, p) })
 	if err == nil && whole != nil {
 		pveconfig.AddEmptyLines(whole, config.Current)
 	}

@@ -10,11 +10,11 @@ type firstInventory struct {
 // Inventory lets the topics of one call share the first inventory, if it has what they need.
 func Inventory(s *collect.Session, need collect.Need) (*collect.Inventory, error) {
 	first, err := collect.Once(s, firstInventory{}, func() (firstInventory, error) {
-		inv, err := s.Inventory(need)
+		inv, err := collect.ReadInventory(s, need)
 		return firstInventory{inv, need}, err
 	})
 	if err != nil || need&^first.need == 0 {
 		return first.Inventory, err
 	}
-	return s.Inventory(need)
+	return collect.ReadInventory(s, need)
 }

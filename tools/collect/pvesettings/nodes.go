@@ -89,7 +89,7 @@ func Certificates(s *collect.Session, inv *collect.Inventory) settings.Listing {
 		return ofNodes(s, c, func(e *collect.Entry, node string) []settings.Section {
 			sections, err := collect.Hear(s, e, "certificate-files", pveconfig.ParseCertificates)
 			if err != nil {
-				sections = show.Each(s.Certificates(e).Value, pveconfig.DatedCertificate)
+				sections = show.Each(collect.ReadCertificates(s, e).Value, pveconfig.DatedCertificate)
 			}
 			files, _ := optionFiles.read(s, c.Server)
 			if acme := files[nodeFile(node)].Top().WithPrefix("acme"); !acme.IsEmpty() {

@@ -89,7 +89,7 @@ func addContent(s *collect.Session, c *collect.Cluster, section *settings.Sectio
 	}
 	show.Sort(references, func(a, b pveconfig.Reference) int { return cmp.Compare(a.Use, b.Use) })
 	areAllUsersKnown := s.IsComplete()
-	for _, source := range s.Listed(c, *storage, nil) {
+	for _, source := range collect.ListContent(s, c, *storage, nil) {
 		if !source.Whole() {
 			s.Miss(source.Node, collect.Errorf(cmp.Or(source.Problem.Code, show.Internal), "storage %s was not listed in full: %s",
 				show.ID(storage.ID), cmp.Or(source.Reason, "some entries have no name")))

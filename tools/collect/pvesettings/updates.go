@@ -7,16 +7,16 @@ import (
 	"pvelens/tools/model/settings"
 )
 
-// UpdateFacts is [collect.Session.UpdateFacts] with any malformed source. The other facts stand
+// UpdateFacts is [collect.ReadUpdates] with any malformed source. The other facts stand
 // without it.
 func UpdateFacts(s *collect.Session, inv *collect.Inventory, at collect.Site) (facts model.UpdateFacts) {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
-		return s.UpdateFacts(inv, at)
+		return collect.ReadUpdates(s, inv, at)
 	}
 	var sources []settings.Section
 	collect.Together(
-		func() { facts = s.UpdateFacts(inv, at) },
+		func() { facts = collect.ReadUpdates(s, inv, at) },
 		func() { sources, err = collect.Hear(s, e, "apt-sources", pveconfig.ParseRepositories) },
 	)
 	if err != nil && !collect.IsUnrecorded(err) && len(facts.Repos) > 0 {

@@ -85,11 +85,11 @@ func searcher(s *collect.Session, inv *collect.Inventory, host services.Host) (s
 		}
 		for _, p := range inv.Places(c) {
 			if p.VMID == host.VMID {
-				if fallback := s.FallbackHost(p); fallback != nil {
+				if fallback := collect.FindFallbackHost(s, p); fallback != nil {
 					return hostSearcher(s, collect.NewDockerHost(fallback))
 				}
-				_, err := s.ConfigOf(p)
-				return func(noun, verb string) ([]byte, error) { return s.SearchGuest(e, p, noun, verb) }, collect.NewDockerPlace(p), err
+				_, err := collect.ReadConfig(s, p)
+				return func(noun, verb string) ([]byte, error) { return collect.SearchGuest(s, e, p, noun, verb) }, collect.NewDockerPlace(p), err
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func searcher(s *collect.Session, inv *collect.Inventory, host services.Host) (s
 }
 
 func hostSearcher(s *collect.Session, place *collect.DockerPlace) (search, *collect.DockerPlace, error) {
-	if _, err := s.Runtimes(place.Machine); err != nil { // shows its automounts
+	if _, err := collect.ReadRuntimes(s, place.Machine); err != nil { // shows its automounts
 		return nil, nil, err
 	}
 	return func(noun, verb string) ([]byte, error) {

@@ -26,7 +26,7 @@ func changesIn(t *testing.T, scenario, subject string, spoil fixtures.Spoil) His
 		t.Fatal(err)
 	}
 	s := &collect.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
-	inv, _ := s.Inventory(collect.NeedConfigs) // nil without nodes
+	inv, _ := collect.ReadInventory(s, collect.NeedConfigs) // nil without nodes
 	hosts := survey.All(s, inv, nil)
 	host := hosts[slices.IndexFunc(hosts, func(h services.Host) bool { return strings.HasPrefix(h.Subject, subject) })]
 	return Read(s, inv, host)

@@ -168,7 +168,7 @@ func (w *Work) byBackup(p *collect.Place, e *collect.Entry) operation {
 	log := model.Find(read(w, e, "backup-logs", parse.BackupLogs), func(l parse.BackupLog) bool { return l.VMID == p.VMID && !l.Finished && !l.Failed })
 	var began time.Time
 	if log != nil {
-		began, _ = time.ParseInLocation(time.DateTime, log.Started, w.s.Zone(e))
+		began, _ = time.ParseInLocation(time.DateTime, log.Started, collect.ReadZone(w.s, e))
 	}
 	if !locked && began.Before(unix(task.Start)) {
 		return operation{}

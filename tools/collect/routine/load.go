@@ -24,7 +24,7 @@ func (w *Work) Slows(subject string) bool {
 
 func (w *Work) loadsDisks(at collect.Site) bool {
 	e, _ := at.Cluster.At(at.Node)
-	storage := w.s.StorageView(w.inv, at.Cluster, at.Wants, model.ComponentZPool).Sites[at.Node]
+	storage := collect.ReadStorages(w.s, w.inv, at.Cluster, at.Wants, model.ComponentZPool).Sites[at.Node]
 	copies := func(t parse.Task) bool {
 		return (taskKinds[t.Type].copies || slices.Contains(otherCopyingTasks, t.Type)) && t.Runs(at.Cluster.Boot(at.Node))
 	}

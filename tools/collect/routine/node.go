@@ -77,7 +77,7 @@ func (w *Work) member(c *collect.Cluster, name string) *node {
 
 // answering returns the entry through which a node can be asked about itself, or nil.
 func (w *Work) answering(n *node) *collect.Entry {
-	for e, site := range w.s.WithoutClusterFS() {
+	for e, site := range collect.NodesWithoutClusterFS(w.s) {
 		if e == n.entry || n.cluster != nil && site == (collect.Site{Cluster: n.cluster, Node: n.name}) {
 			return e
 		}

@@ -91,7 +91,7 @@ var cephSymptoms = map[string]effect{
 
 // behindCeph excuses lost redundancy, but never blocked I/O or a daemon on another node.
 func (w *Work) behindCeph(f *judge.Finding, c *collect.Cluster) *operation {
-	_, health := w.s.Ceph(c)
+	_, health := collect.ReadCeph(w.s, c)
 	if !health.Ok || f.Severity == judge.Critical {
 		return nil
 	}

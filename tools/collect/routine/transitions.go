@@ -16,7 +16,7 @@ func (w *Work) closedLogins(n *node) bool {
 	case w.answering(n) != nil:
 		_, err = collect.Hear(w.s, n.entry, "node-proc", parse.ParseNodeProc)
 	default:
-		return w.s.IsShuttingDown(n.entry)
+		return collect.IsShuttingDown(w.s, n.entry)
 	}
 	return collect.CauseOf(err) == show.CauseShuttingDown
 }

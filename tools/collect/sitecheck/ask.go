@@ -51,7 +51,9 @@ func (p *Plan) inRound(s *collect.Session, chosen []*uptime.Site, occasion Occas
 	}
 	p.Restrain(chosen)
 	r := round{Plan: p, memory: newMemory(), occasion: occasion}
-	r.probe = func(ctx context.Context, request probe.Request) probe.Result { return p.s.Probe(ctx, p.inv, request) }
+	r.probe = func(ctx context.Context, request probe.Request) probe.Result {
+		return collect.SendProbe(ctx, p.s, p.inv, request)
+	}
 	if s.Source != "" {
 		r.memory = p.known
 		return run(r, chosen)
@@ -144,7 +146,7 @@ func (r round) ask(chosen, lookedUp []*uptime.Site) (lookups map[*uptime.Site]pr
 		func() { r.send(endpointsOf(chosen)) },
 		func() {
 			lookups = collect.By(named, func(site *uptime.Site) probe.Lookup {
-				lookUp := func() probe.Lookup { return r.s.LookUp(site.Host) }
+				lookUp := func() probe.Lookup { return collect.LookUp(r.s, site.Host) }
 				return r.Names[site.URL()].confirmed(lookUp, own[site], r.pause())
 			})
 		},
@@ -238,7 +240,7 @@ func (r round) recall(e *uptime.Endpoint) {
 	past := r.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
 	e.Request.Path = r.firstPath(past)
 	e.Past = past.Expecting(e.Request.Path)
-	e.IsCautious = e.Skip == "" && r.s.ProbesCautiously(e.Request.Address.Addr())
+	e.IsCautious = e.Skip == "" && collect.NeedsCaution(r.s, e.Request.Address.Addr())
 	switch {
 	case e.Closed && !e.Past.Worked():
 		e.Skip = cmp.Or(e.Skip, whyClosed(e))
@@ -286,7 +288,7 @@ func (r round) witness() []*uptime.Endpoint {
 	for _, site := range r.Sites {
 		if e := site.Front; e.Host.Kind == services.Node && e.Skip == "" && e.Result.Outcome == probe.NotSent {
 			e.Request.HandshakeOnly = true
-			e.Result = r.s.Probe(r.s.Ctx, r.inv, e.Request)
+			e.Result = collect.SendProbe(r.s.Ctx, r.s, r.inv, e.Request)
 			return []*uptime.Endpoint{e}
 		}
 	}

@@ -50,6 +50,6 @@ func Away(s *collect.Session) (place string, isAway bool) {
 }
 
 func (o origin) wasLeft(s *collect.Session) bool {
-	remains := func(a netip.Addr) bool { return !s.HasLeft(a) }
+	remains := func(a netip.Addr) bool { return !collect.HasLeft(s, a) }
 	return len(o.Addresses) > 0 && !slices.ContainsFunc(o.Addresses, remains)
 }

@@ -40,7 +40,7 @@ func (p *Plan) addBackupServers(entries ...*collect.Entry) {
 		version, _ := collect.Hear(p.s, e, "pbs-version", parse.PBSVersion) // another check reports a failure
 		name := show.Clean(model.HostName(e.Dest))
 		subject := "host/" + name
-		addresses := p.s.ProbeAddresses(p.inv, subject)
+		addresses := collect.FindProbeAddresses(p.s, p.inv, subject)
 		isSurveyed := func(h services.Host) bool {
 			return h.Has(services.PortsPart) && slices.Contains(h.Addresses, addresses[0])
 		}

@@ -140,7 +140,7 @@ func (l diskLayout) poolMembers() map[string][]string {
 	type key struct{ collect.Site }
 	members, _ := collect.Once(l.s, key{l.node}, func() (map[string][]string, error) {
 		members := map[string][]string{}
-		for _, pool := range l.s.StorageView(l.inv, l.node.Cluster, l.node.Wants, model.ComponentZPool).Sites[l.node.Node].Pools {
+		for _, pool := range collect.ReadStorages(l.s, l.inv, l.node.Cluster, l.node.Wants, model.ComponentZPool).Sites[l.node.Node].Pools {
 			for _, d := range show.Only(pool.Devices, func(d parse.ZPoolDevice) bool { return d.Leaf && d.Class != "spares" }) {
 				members[pool.Name] = append(members[pool.Name], d.Name)
 			}

@@ -90,7 +90,7 @@ func systemStorage(disks []parse.GuestDisk) string {
 func (p *Plan) hardDisks(node collect.Site) []model.DiskFacts {
 	type key struct{ collect.Site }
 	disks, _ := collect.Once(p.s, key{node}, func() ([]model.DiskFacts, error) {
-		view := p.s.StorageView(p.inv, node.Cluster, node.Wants, model.ComponentDisk)
+		view := collect.ReadStorages(p.s, p.inv, node.Cluster, node.Wants, model.ComponentDisk)
 		return show.Only(view.Sites[node.Node].Disks, func(d model.DiskFacts) bool { return d.SMART != nil && (d.SMART.Spins || d.MaySleep()) }), nil
 	})
 	return disks

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ const (
 func (p *Plan) isExcluded(e *uptime.Endpoint) bool {
 	u, alias := e.Upstream, e.Request
 	alias.Name, alias.Address = strings.TrimSuffix(u.Host, "."), netip.AddrPortFrom(u.Address(), u.Port)
-	return p.s.ProbeExcluded(p.inv, e.Request) || u.Host != "" && p.s.ProbeExcluded(p.inv, alias)
+	return collect.IsProbeExcluded(p.s, p.inv, e.Request) || u.Host != "" && collect.IsProbeExcluded(p.s, p.inv, alias)
 }
 
 // excludes reports whether the profile keeps every probe from a site, after [Plan.Restrain].

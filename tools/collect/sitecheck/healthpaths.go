@@ -119,7 +119,7 @@ func (p *Plan) AsWatched(site *uptime.Site) *uptime.Site {
 	p.disksBusySince = p.known.DisksBusySince
 	for _, e := range site.Endpoints() {
 		e.Past = p.known.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
-		e.IsCautious = e.Skip == "" && p.s.ProbesCautiously(e.Request.Address.Addr())
+		e.IsCautious = e.Skip == "" && collect.NeedsCaution(p.s, e.Request.Address.Addr())
 	}
 	return new(p.patternOf(site))
 }

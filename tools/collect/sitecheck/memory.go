@@ -67,7 +67,7 @@ func memoryDir(historyDir string) string { return filepath.Join(historyDir, "pro
 // storedMemory is not ok if probing is off, or its state cannot be read.
 func storedMemory(s *collect.Session) (m *memory, ok bool) {
 	m = newMemory()
-	return m, s.Probing() && s.History != "" && m.load(s.History) == nil
+	return m, collect.AreProbesOn(s) && s.History != "" && m.load(s.History) == nil
 }
 
 func newMemory() *memory {

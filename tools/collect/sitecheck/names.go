@@ -70,7 +70,7 @@ func (p *Plan) resolve(name string) []netip.Addr {
 		return nil
 	}
 	type key struct{ name string }
-	found, _ := collect.Once(p.s, key{name}, func() ([]netip.Addr, error) { return p.s.LookUp(name).Addresses, nil })
+	found, _ := collect.Once(p.s, key{name}, func() ([]netip.Addr, error) { return collect.LookUp(p.s, name).Addresses, nil })
 	return found
 }
 

@@ -392,7 +392,7 @@ func (p *Plan) addressOf(h *services.Host, port services.Port) netip.Addr {
 		own = earlier.Addresses
 	}
 	if h.Kind == services.DockerHost && h.State == services.Running {
-		own = slices.Concat(p.s.ProbeAddresses(p.inv, h.Subject), own)
+		own = slices.Concat(collect.FindProbeAddresses(p.s, p.inv, h.Subject), own)
 	}
 	bound := show.Only(own, func(a netip.Addr) bool {
 		return port.Number == 0 || slices.ContainsFunc(port.Addresses, func(b netip.Addr) bool { return b == a || b.IsUnspecified() && (b.Is6() || a.Is4()) })

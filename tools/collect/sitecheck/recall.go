@@ -17,7 +17,7 @@ import (
 // It returns all sites of the patrol.
 func (p *Patrol) Recall(s *collect.Session) []sitealert.Sighting {
 	defer p.lock()()
-	if !s.Probing() {
+	if !collect.AreProbesOn(s) {
 		return nil
 	}
 	plan := &Plan{s: s, known: knownMemory(s), byURL: map[string]*uptime.Site{}, found: map[*uptime.Site]knownSite{}}

@@ -56,7 +56,7 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 			if e.Skip != "" {
 				continue
 			}
-			if err := p.s.MayProbe(p.inv, e.Request); err != nil {
+			if err := collect.CheckProbe(p.s, p.inv, e.Request); err != nil {
 				e.Skip = show.CleanError(err.Error())
 			}
 		}

@@ -119,7 +119,7 @@ func (g closedGuest) addressesIn(table []parse.Neighbour) []netip.Addr {
 func (g closedGuest) claimedAddresses(s *collect.Session) []netip.Addr {
 	type key struct{ subject string }
 	claimed, _ := collect.Once(s, key{g.Subject}, func() (claimed []netip.Addr, err error) {
-		interfaces, err := s.Observed(g.place)
+		interfaces, err := collect.ReadInterfaces(s, g.place)
 		for _, i := range show.Only(interfaces, func(i parse.GuestInterface) bool { return !i.Virtual }) {
 			claimed = append(claimed, show.Each(i.Addresses, netip.Prefix.Addr)...)
 		}

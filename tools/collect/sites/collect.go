@@ -180,12 +180,12 @@ func readRoots(s *collect.Session, guest *collect.Place, h services.Host, proxie
 	if err != nil {
 		return nil, err
 	}
-	return s.ProxyFiles(e, guest, wanted)
+	return collect.ReadProxyFiles(s, e, guest, wanted)
 }
 
 // entryOf returns the node of a guest and that guest, or a Docker host and nil.
 func entryOf(s *collect.Session, guest *collect.Place, h services.Host) (*collect.Entry, *collect.Place, error) {
-	if e := s.FallbackHost(guest); e != nil {
+	if e := collect.FindFallbackHost(s, guest); e != nil {
 		return e, nil, nil
 	}
 	if guest != nil {

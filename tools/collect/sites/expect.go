@@ -12,7 +12,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// ExpectAll declares that the call will [Read] every machine; see [collect.Session.WhenListed]. s must have the
+// ExpectAll declares that the call will [Read] every machine; see [collect.WhenListed]. s must have the
 // call's own deadline.
 func ExpectAll(s *collect.Session) (wait func()) {
 	reading := s.Isolated()

@@ -94,7 +94,7 @@ func readTunnels(s *collect.Session, guest *collect.Place, h services.Host) ([]t
 			roots = append(roots, service.PID)
 		}
 	}
-	search, err := s.Tunnels(e, guest, roots, true)
+	search, err := collect.SearchTunnels(s, e, guest, roots, true)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func (r tunnelReader) statesOf(looks map[string]tunnels.Look) map[string]service
 	if len(unsure) == 0 || !r.wait() {
 		return states
 	}
-	search, _ := r.s.Isolated().Tunnels(r.entry, r.guest, []procfs.PID{1}, false) // without it, the first look stands
+	search, _ := collect.SearchTunnels(r.s.Isolated(), r.entry, r.guest, []procfs.PID{1}, false) // without it, the first look stands
 	later := r.looksIn(search)
 	for _, unit := range unsure {
 		if next, ok := later[unit]; ok {
@@ -167,7 +167,7 @@ func (r tunnelReader) reading(service services.Service, look tunnels.Look, state
 	t := tunnelReading{Tunnel: look.Before, rules: r.rulesOf(service, look, state, search)}
 	isFromOutput := len(t.rules) == 0 && service.InRootDocker() && cmp.Or(look.Log.RulesAt, look.Log.RegisteredAt, look.Log.EndedAt).IsZero()
 	if isFromOutput { // its log driver may keep no JSON file
-		log, _ := r.s.Isolated().ReadLog(r.entry, r.guest, collect.DockerLog, service.Container.ID) // its rules are otherwise unknown
+		log, _ := collect.ReadLog(r.s.Isolated(), r.entry, r.guest, collect.DockerLog, service.Container.ID) // its rules are otherwise unknown
 		t.rules = cloudflared.RulesInOutput(slices.Concat(log.Stdout, log.Stderr), look.StartedAt.Truncate(time.Second))
 	}
 	t.Unit, t.Name, t.State, t.Sockets, t.SeenAt = service.Unit, service.Name, state, look.Sockets(), look.At.UTC().Truncate(time.Second)
@@ -175,7 +175,7 @@ func (r tunnelReader) reading(service services.Service, look tunnels.Look, state
 	if state == services.TunnelConnected {
 		t.DownSince = time.Time{}
 	}
-	if t.needsLog = r.s.LogsAllowed(r.entry, r.guest) != nil; len(t.rules) > 0 {
+	if t.needsLog = collect.CheckLogAccess(r.s, r.entry, r.guest) != nil; len(t.rules) > 0 {
 		others := show.Only(t.rules, func(rule routes.IngressRule) bool { return !rule.IsHTTP() && routes.IsHostName(rule.Host) })
 		t.Others = show.Each(others[:min(len(others), mostProxies)], func(rule routes.IngressRule) string { return strings.ToLower(rule.Host) })
 	}
@@ -191,11 +191,11 @@ func (r tunnelReader) rulesOf(service services.Service, look tunnels.Look, state
 	root := show.Either(service.Container == nil, 1, service.PID)
 	if service.Container != nil && r.host.Kind == services.LXC && !look.HasToken {
 		root = look.PID
-		search, _ = r.s.Isolated().Tunnels(r.entry, r.guest, []procfs.PID{root}, false) // its rules are otherwise unknown
+		search, _ = collect.SearchTunnels(r.s.Isolated(), r.entry, r.guest, []procfs.PID{root}, false) // its rules are otherwise unknown
 	}
 	switch rules := search.FileRules(look.Connector, root); {
 	case r.guest != nil && slices.ContainsFunc(rules, dependsOnName):
-		origins, _ := r.s.Isolated().TunnelOrigins(r.entry, r.guest, root) // their settings are otherwise unknown
+		origins, _ := collect.ReadTunnelOrigins(r.s.Isolated(), r.entry, r.guest, root) // their settings are otherwise unknown
 		return origins.WithOrigins(rules, look.Connector, root)
 	case len(rules) > 0 || state == services.TunnelConnected:
 		return rules

@@ -28,7 +28,7 @@ type Runtime struct {
 	Files stackfiles.Search
 }
 
-// Of takes places from [collect.Session.AskDocker], and returns them in the same order. It reports no problem.
+// Of takes places from [collect.ReadContainers], and returns them in the same order. It reports no problem.
 func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Patience) []Runtime {
 	return collect.Each(places, func(p *collect.DockerPlace) Runtime {
 		f := remembered(s, p)
@@ -38,8 +38,8 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 			}
 		}
 		var err error
-		if f.Files, err = s.StackFiles(p, patience); f.IsWhole {
-			s.RememberStackFiles(p, f.Checked())
+		if f.Files, err = collect.ReadStackFiles(s, p, patience); f.IsWhole {
+			collect.RememberStackFiles(s, p, f.Checked())
 		}
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
 		stacks := f.Stacks()
@@ -50,7 +50,7 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 func remembered(s *collect.Session, p *collect.DockerPlace) stackstate.Facts {
 	f := stackstate.Facts{Containers: p.Containers, IsWhole: p.ListsDocker() && p.Place.Status == model.PlaceOK, Now: s.Begun}
 	if f.IsWhole {
-		f.Seen = s.SeenStacks(p)
+		f.Seen = collect.LoadSeenStacks(s, p)
 	}
 	return f
 }
@@ -58,10 +58,10 @@ func remembered(s *collect.Session, p *collect.DockerPlace) stackstate.Facts {
 // Search reads the stacks of one machine, which need not have been asked.
 func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
 	s = s.Isolated()
-	s.Declare(collect.EarlySearch)
+	collect.Declare(s, collect.EarlySearch)
 	place := *machine
 	place.Brief = true
-	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}), collect.WaitBriefly)[0]
+	return Of(s, collect.ReadContainers(s, []*collect.DockerPlace{&place}), collect.WaitBriefly)[0]
 }
 
 // LacksFiles reports whether Docker was read, but the search for its files failed or did not finish.
@@ -86,8 +86,8 @@ func (r Runtime) Removed() []stackstate.Stack {
 
 // Remembered is [Runtime.Removed] without a search, so it has only the stacks that calls have seen lately.
 func Remembered(s *collect.Session, machine *collect.DockerPlace) []stackstate.Stack {
-	if !slices.ContainsFunc(s.SeenContainers(machine), func(c collect.SeenContainer) bool { return c.Gone && c.Stack != "" }) {
+	if !slices.ContainsFunc(collect.LoadSeenContainers(s, machine), func(c collect.SeenContainer) bool { return c.Gone && c.Stack != "" }) {
 		return nil
 	}
-	return remembered(s, s.ListRootRuntime(machine)).Removed()
+	return remembered(s, collect.ListRootRuntime(s, machine)).Removed()
 }

@@ -15,7 +15,7 @@ type namespaceReader func([]procfs.PID) (map[procfs.PID]*procfs.Network, error)
 // empty whenever a container has just ended.
 func (c *collector) readsNamespacesFrom(e *collect.Entry) namespaceReader {
 	return func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-		return c.s.ForCheck().Isolated().ContainerSockets(e, pids)
+		return collect.ReadContainerSockets(c.s.ForCheck().Isolated(), e, pids)
 	}
 }
 

@@ -37,7 +37,7 @@ func MarkFailed(s *collect.Session, inv *collect.Inventory, hosts []services.Hos
 				return unit.Kind == services.Systemd && !runs(*h, unit.Kind, unit.Unit)
 			})
 			if len(missing) > 0 || slices.ContainsFunc(h.Services, isInDoubt) {
-				units, err := s.Isolated().GuestUnits(e, p)
+				units, err := collect.ReadUnits(s.Isolated(), e, p)
 				s.Note(p.Node, err)
 				markFailed(h, missing, units)
 			}
@@ -64,7 +64,7 @@ func AddAllFailed(s *collect.Session, guests []*collect.Place, hosts []services.
 		var units []parse.GuestUnit
 		e, err := p.In.At(p.Node)
 		if err == nil {
-			units, err = s.GuestUnits(e, p)
+			units, err = collect.ReadUnits(s, e, p)
 		}
 		if err != nil {
 			s.Miss(p.Node, err)
@@ -114,7 +114,7 @@ func enabledWithoutProcess(s *collect.Session, e *collect.Entry, p *collect.Plac
 	if h.Kind != services.LXC {
 		return nil
 	}
-	links, _ := s.ContainerUnitLinks(e, p.VMID) // WithInactive reports a failure
+	links, _ := collect.ReadUnitLinks(s, e, p.VMID) // WithInactive reports a failure
 	booted := model.GuestLook{Row: p.Guest, Now: s.Judged}
 	booted.Row.UptimeS = new(int64(longAfterBootS))
 	for _, name := range links.Enabled {

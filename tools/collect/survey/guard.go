@@ -66,7 +66,7 @@ func (g *guard) read(s *collect.Session, inv *collect.Inventory) error {
 	if config == nil && h.Kind != services.Node {
 		place := &collect.Place{In: c}
 		place.Type, place.Node, place.VMID = string(h.Kind), h.Node, h.VMID
-		config, err := s.ConfigOf(place)
+		config, err := collect.ReadConfig(s, place)
 		if err != nil {
 			return err
 		}

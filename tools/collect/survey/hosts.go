@@ -26,7 +26,7 @@ func Hosts(s *collect.Session, inv *collect.Inventory) (hosts []services.Host) {
 			}
 		}
 	}
-	return append(hosts, show.Each(s.DockerHosts(), dockerHost)...)
+	return append(hosts, show.Each(collect.DockerHosts(s), dockerHost)...)
 }
 
 func nodeHost(inv *collect.Inventory, site collect.Site) services.Host {

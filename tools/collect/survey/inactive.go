@@ -43,10 +43,10 @@ func WithInactive(s *collect.Session, inv *collect.Inventory, hosts []services.H
 		case services.Node:
 			inactive, err = failedOnNode(s, e)
 		case services.VM: // from the request that has listed its processes
-			inactive = inactiveInGuest(s, p, h, parse.UnitLinks{OpenRC: s.VMOverview(e, p).OpenRC})
+			inactive = inactiveInGuest(s, p, h, parse.UnitLinks{OpenRC: collect.ReadVMOverview(s, e, p).OpenRC})
 		default:
 			var links parse.UnitLinks
-			links, err = s.ContainerUnitLinks(e, p.VMID)
+			links, err = collect.ReadUnitLinks(s, e, p.VMID)
 			inactive = inactiveInGuest(s, p, h, links)
 		}
 		s.Tolerate(h.Node, err)
@@ -63,7 +63,7 @@ func Prefetch(s *collect.Session, guests []*collect.Place) {
 			return
 		}
 		if e, err := p.In.At(p.Node); err == nil {
-			collect.Together(func() { readNodeProc(s, e) }, func() { _, _ = s.ContainerUnitLinks(e, p.VMID) })
+			collect.Together(func() { readNodeProc(s, e) }, func() { _, _ = collect.ReadUnitLinks(s, e, p.VMID) })
 		}
 	})
 }

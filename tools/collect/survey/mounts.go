@@ -49,7 +49,7 @@ func nodeMounts(s *collect.Session, e *collect.Entry) ([]services.Mount, error) 
 
 // containerMounts counts only shares as the container's own. Everything else is in its configuration.
 func containerMounts(s *collect.Session, e *collect.Entry, p *collect.Place) ([]services.Mount, error) {
-	table, err := s.ContainerMounts(e, p.VMID)
+	table, err := collect.ReadContainerMounts(s, e, p.VMID)
 	var configured []string
 	if p.Config != nil {
 		for _, d := range p.Config.Current.Disks {

@@ -28,7 +28,7 @@ func readNodeProc(s *collect.Session, e *collect.Entry) nodeProc {
 		var snapshot procfs.Snapshot
 		collect.Together(
 			func() { snapshot, node.processesErr = collect.Hear(s, e, "processes", procfs.Parse) },
-			func() { node.networks, node.networksErr = s.Sockets(e) },
+			func() { node.networks, node.networksErr = collect.ReadSockets(s, e) },
 		)
 		var sockets []procfs.Socket
 		for network := range maps.Values(node.networks) {

@@ -52,18 +52,18 @@ func readProcesses(s *collect.Session, inv *collect.Inventory, isEntered func(*c
 					if !isEntered(p) {
 						return
 					}
-					if fallback := s.FallbackHost(p); fallback != nil {
+					if fallback := collect.FindFallbackHost(s, p); fallback != nil {
 						c.readDockerHost(fallback)
 					} else if c.host.Kind == services.LXC {
 						c.readFromNode(e, p.VMID)
 					} else {
-						c.useSearch(s.VMProcesses(e, p))
+						c.useSearch(collect.ReadVMProcesses(s, e, p))
 					}
 				})
 			})
 		}
 	}
-	for _, e := range s.DockerHosts() {
+	for _, e := range collect.DockerHosts(s) {
 		jobs = append(jobs, func(c *collector) {
 			c.host = dockerHost(e)
 			c.readDockerHost(e)

@@ -32,7 +32,7 @@ func reachIn(t *testing.T, scenario string, need collect.Need, rules *fixtures.A
 		t.Fatal(err)
 	}
 	s := &collect.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
-	inv, err := s.Inventory(need)
+	inv, err := collect.ReadInventory(s, need)
 	if err != nil {
 		t.Fatal(err)
 	}

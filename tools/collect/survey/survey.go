@@ -42,7 +42,7 @@ func All(s *collect.Session, inv *collect.Inventory, runtimes []model.RuntimeAns
 			}
 		}
 	}
-	for _, e := range s.DockerHosts() {
+	for _, e := range collect.DockerHosts(s) {
 		jobs = append(jobs, func() services.Host { return DockerHost(s, e, bySubject[dockerHostSubject(e)]) })
 	}
 	return collect.Each(jobs, func(job func() services.Host) services.Host { return job() })
@@ -51,7 +51,7 @@ func All(s *collect.Session, inv *collect.Inventory, runtimes []model.RuntimeAns
 // Runtimes queries the container runtimes as a scan does. The session must have Whole set, so that
 // a VM is searched only once.
 func Runtimes(s *collect.Session, inv *collect.Inventory) []model.RuntimeAnswer {
-	return collect.Answers(s.AskDocker(s.ScannedDockerPlaces(inv)))
+	return collect.Answers(collect.ReadContainers(s, collect.ScannedDockerPlaces(s, inv)))
 }
 
 // Node returns the services of a node itself.
@@ -75,7 +75,7 @@ func Guest(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer)
 func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) services.Host {
 	c := collector{s: s, host: guestHost(p)}
 	e, err := p.In.At(p.Node)
-	switch fallback := s.FallbackHost(p); {
+	switch fallback := collect.FindFallbackHost(s, p); {
 	case c.host.State == services.Stopped:
 	case fallback != nil:
 		c.host.State = services.Running
@@ -87,10 +87,12 @@ func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnsw
 	case c.host.Kind == services.LXC:
 		c.withMounts(func() { c.readFromNode(e, p.VMID) }, func() ([]services.Mount, error) { return containerMounts(s, e, p) })
 	default:
-		c.useSearch(s.VMProcesses(e, p))
-		c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) { return s.VMNamespaces(e, p, pids) }
+		c.useSearch(collect.ReadVMProcesses(s, e, p))
+		c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+			return collect.ReadVMNamespaces(s, e, p, pids)
+		}
 		c.wantsSockets = isWanted
-		c.useVMMounts(s.VMOverview(e, p).System)
+		c.useVMMounts(collect.ReadVMOverview(s, e, p).System)
 	}
 	host := c.finish(runtimes)
 	if host.BootedAt.IsZero() && host.State == services.Running && p.UptimeS != nil {

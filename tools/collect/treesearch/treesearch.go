@@ -113,12 +113,12 @@ func machineAt(s *collect.Session, place *collect.DockerPlace) (machine, error) 
 		return m, err
 	}
 	if place.Guest != nil && place.Guest.Type == "qemu" {
-		system, err := s.GuestSystem(place.Entry, place.Guest)
+		system, err := collect.ReadSystem(s, place.Entry, place.Guest)
 		m.mounts = system.Mounts
 		return m, err
 	}
 	if place.Guest != nil {
-		runtimes, err := s.Runtimes(place.Machine)
+		runtimes, err := collect.ReadRuntimes(s, place.Machine)
 		if err != nil || runtimes.First == "" {
 			return m, err
 		}
@@ -134,9 +134,9 @@ func (m machine) search(group []string) (_ []byte, finished bool) {
 	if !isVM {
 		group = append([]string{m.pid}, group...)
 	}
-	out, err := m.session.RunOn(m.place, "trees", group...)
+	out, err := collect.RunOn(m.session, m.place, "trees", group...)
 	if isVM && busybox.Rejected(out.Stdout, out.Stderr) {
-		out, err = m.session.RunOn(m.place, "busybox-trees", group...)
+		out, err = collect.RunOn(m.session, m.place, "busybox-trees", group...)
 	}
 	if err != nil || out.Exit > 1 { // 1 is for a directory that does not exist
 		return nil, false

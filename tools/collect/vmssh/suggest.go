@@ -108,7 +108,7 @@ func addressesOf(s *collect.Session, p *collect.Place) []string {
 		}
 	}
 	if !slices.ContainsFunc(found, netip.Addr.Is4) {
-		interfaces, _ := s.Observed(p)
+		interfaces, _ := collect.ReadInterfaces(s, p)
 		for _, i := range interfaces {
 			add(i.MAC, show.Each(i.Addresses, netip.Prefix.Addr)...)
 		}

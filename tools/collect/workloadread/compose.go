@@ -29,7 +29,7 @@ func (q Query) ComposeSources(all, chosen []model.Container) *composefile.Daemon
 
 func (q Query) readContainers(d *composefile.Daemon, chosen []model.Container) error {
 	ids := show.Each(chosen, func(c model.Container) string { return c.ID })
-	q.Session.ExpectSettings(q.Place, ids)
+	collect.ExpectSettings(q.Session, q.Place, ids)
 	containers, err := q.inspectAll("container", ids)
 	for _, c := range containers {
 		d.Settings[c.ID] = c
@@ -64,11 +64,11 @@ func (q Query) containerRecords() routes.Root {
 	}
 	init := 1
 	if q.isLXC() {
-		seen, _ := q.Session.Runtimes(q.Place.Machine) // it has just led to the containers
-		init, _ = strconv.Atoi(seen.First)             // ProxyFiles reports a missing one
+		seen, _ := collect.ReadRuntimes(q.Session, q.Place.Machine) // it has just led to the containers
+		init, _ = strconv.Atoi(seen.First)                          // ProxyFiles reports a missing one
 	}
 	pid := procfs.PID(init)
-	roots, err := q.Session.ProxyFiles(q.Place.Entry, q.Place.Guest, map[procfs.PID][]routes.Filter{pid: {routes.ContainerFilter}})
+	roots, err := collect.ReadProxyFiles(q.Session, q.Place.Entry, q.Place.Guest, map[procfs.PID][]routes.Filter{pid: {routes.ContainerFilter}})
 	if err != nil && (collect.CauseOf(err).IsLimit() || collect.AsError(err).Code == show.PermissionDenied) {
 		q.Session.Note(q.Place.ProblemNode(), err)
 	} else {

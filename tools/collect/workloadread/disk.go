@@ -1,6 +1,8 @@
 package workloadread
 
 import (
+	"slices"
+
 	"pvelens/allowlist"
 	"pvelens/tools/collect"
 	"pvelens/tools/model/dockerobjects"
@@ -8,7 +10,6 @@ import (
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/workload"
 	"pvelens/tools/show"
-	"slices"
 )
 
 // largestItems is how many items a concise report has.
@@ -84,6 +85,6 @@ func (q Query) withOverlookedUsers(objects workload.DiskObjects) workload.DiskOb
 	}
 	place := *q.Place
 	place.Brief, place.OnlyRoot = true, true
-	docker := q.Session.Isolated().AskDocker([]*collect.DockerPlace{&place})[0]
+	docker := collect.ReadContainers(q.Session.Isolated(), []*collect.DockerPlace{&place})[0]
 	return dockerobjects.Machine{RuntimeAnswer: docker.RuntimeAnswer}.WithOverlookedUsers(objects)
 }

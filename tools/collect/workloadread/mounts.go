@@ -23,7 +23,7 @@ func (q Query) containers() ([]model.Container, error) {
 	}
 	place := *q.Place
 	place.Brief = true
-	answers := collect.Answers(q.Session.AskDocker([]*collect.DockerPlace{&place}))
+	answers := collect.Answers(collect.ReadContainers(q.Session, []*collect.DockerPlace{&place}))
 	switch {
 	case place.Place.Status == model.PlaceOK:
 		return model.Containers(answers...), nil
@@ -67,14 +67,14 @@ func (q Query) roots(containers []model.Container) (roots workloads.Roots, err e
 	init, vmid := 1, 0
 	switch {
 	case q.isLXC():
-		runtimes, _ := s.Runtimes(place.Machine) // it has just led to the containers
+		runtimes, _ := collect.ReadRuntimes(s, place.Machine) // it has just led to the containers
 		if init, err = strconv.Atoi(runtimes.First); err != nil || place.Config == nil {
 			return roots, q.errorf(show.Unsupported, "its init process or its configuration was not found")
 		}
 		vmid = place.Guest.VMID
 		snapshot, err = collect.Hear(s, place.Entry, "processes", procfs.Parse)
 	case place.Guest != nil:
-		snapshot, err = s.VMProcesses(place.Entry, place.Guest)
+		snapshot, err = collect.ReadVMProcesses(s, place.Entry, place.Guest)
 	default:
 		snapshot, err = collect.Hear(s, place.Entry, "host-processes", procfs.Parse)
 	}

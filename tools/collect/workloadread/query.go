@@ -25,7 +25,7 @@ type Query struct {
 
 // run runs a search. find exits with 1 if a path is missing, so its output must show that it worked.
 func (q Query) run(place *collect.DockerPlace, command string, values ...string) (collect.Output, error) {
-	out, err := q.Session.RunOn(place, command, values...)
+	out, err := collect.RunOn(q.Session, place, command, values...)
 	switch {
 	case err != nil, out.Exit == 0, out.Exit == 1:
 		return out, err
@@ -60,7 +60,7 @@ func (q Query) Runtimes() (parse.Runtimes, error) {
 	if err := q.reachRuntime(); err != nil {
 		return parse.Runtimes{}, err
 	}
-	return q.Session.LogRuntimes(q.Place.Entry, q.Place.Guest)
+	return collect.ReadLogRuntimes(q.Session, q.Place.Entry, q.Place.Guest)
 }
 
 // selected returns the rows that have the query's name, or else those with a name that contains it.

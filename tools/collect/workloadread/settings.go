@@ -134,6 +134,6 @@ func (q Query) runOnce(command string, values []string) (collect.Output, error) 
 	}
 	at := q.Place.Place
 	return collect.Once(q.Session, key{at.Where, at.Type, at.UID, command, strings.Join(values, " ")}, func() (collect.Output, error) {
-		return q.Session.RunOn(q.Place, command, values...)
+		return collect.RunOn(q.Session, q.Place, command, values...)
 	})
 }

@@ -151,7 +151,7 @@ func TestTheNetworksOfGuestsAreOffered(t *testing.T) {
 	l.addRoutedVLAN("nesting=1")
 	l.guests[120].config += "\nnet1: name=eth1,bridge=vmbr1,ip=203.0.113.5/24\nnet2: name=eth2,bridge=vmbr0,ip=10.0.0.9/16"
 	harness.InSession(t, l.env(), func(s *collect.Session) error {
-		if got := fmt.Sprint(s.OwnNetworks()); got != "[10.0.0.0/24 10.0.20.0/24]" {
+		if got := fmt.Sprint(collect.ReadOwnNetworks(s)); got != "[10.0.0.0/24 10.0.20.0/24]" {
 			t.Error(got)
 		}
 		return nil

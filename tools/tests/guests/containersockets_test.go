@@ -29,7 +29,7 @@ func surveyHosts(t *testing.T, sc fixtures.Scenario, o fixtures.Options) (map[st
 		s.Whole = true
 		var inv *collect.Inventory
 		if len(s.Nodes) > 0 {
-			if inv, err = s.Inventory(collect.NeedConfigs | collect.NeedLive); err != nil {
+			if inv, err = collect.ReadInventory(s, collect.NeedConfigs|collect.NeedLive); err != nil {
 				return err
 			}
 		}

@@ -131,7 +131,7 @@ func checkChangesBesideShares(t *testing.T, env *collect.Env, subject string) {
 	var history recent.History
 	harness.InSession(t, env, func(s *collect.Session) error {
 		s.Whole = true
-		inv, _ := s.Inventory(collect.NeedConfigs) // nil without nodes
+		inv, _ := collect.ReadInventory(s, collect.NeedConfigs) // nil without nodes
 		hosts := survey.All(s, inv, nil)
 		s.Judged = time.Now()
 		history = recent.Read(s, inv, hosts[slices.IndexFunc(hosts, func(h services.Host) bool { return strings.HasPrefix(h.Subject, subject) })])

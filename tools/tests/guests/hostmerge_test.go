@@ -309,9 +309,9 @@ func TestAMergedHostStaysExcludedFromProbes(t *testing.T) {
 	_, profile := collecttest.Behind(t, env)
 	profile.ProbeExclude = []string{"host/apps"}
 	harness.InSession(t, env, func(s *collect.Session) error {
-		inv, err := s.Inventory(collect.NeedConfigs)
+		inv, err := collect.ReadInventory(s, collect.NeedConfigs)
 		for machine, want := range map[string]bool{"guest/102": true, "guest/103": false} {
-			if got := s.ProbeExcluded(inv, probe.Request{Machine: machine}); got != want {
+			if got := collect.IsProbeExcluded(s, inv, probe.Request{Machine: machine}); got != want {
 				t.Errorf("%s excluded: %t", machine, got)
 			}
 		}

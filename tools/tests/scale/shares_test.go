@@ -10,6 +10,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/collect"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -33,7 +34,7 @@ func TestTheSocketsOfManyGuestsAreReadInShares(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		result, err := s.Sockets(s.Nodes[0])
+		result, err := collect.ReadSockets(s, s.Nodes[0])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -119,7 +119,7 @@ func subjectsOf(t *testing.T, sc fixtures.Scenario) samples.Subjects {
 	_, profile := collecttest.Behind(t, env)
 	if len(profile.Nodes) > 0 {
 		harness.InSession(t, env, func(s *collect.Session) error {
-			if own := s.OwnNetworks(); len(own) > 0 {
+			if own := collect.ReadOwnNetworks(s); len(own) > 0 {
 				subjects.Network, subjects.Address = own[0].String(), own[0].Addr().Next().Next().Next().String()
 			}
 			return nil

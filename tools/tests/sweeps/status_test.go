@@ -53,7 +53,8 @@ func scannedStatus(t *testing.T, env *collect.Env, deep bool) *judge.Status {
 	var status *judge.Status
 	harness.InSession(t, env, func(s *collect.Session) error {
 		s.Deep = deep
-		j := judge.Judge{Now: s.Judged, Ignore: s.Profile.Ignore, IgnoresForGuest: s.IgnoresForGuest, Limits: map[string]judge.Limit{}}
+		j := judge.Judge{Now: s.Judged, Ignore: s.Profile.Ignore, Limits: map[string]judge.Limit{}}
+		j.IgnoresForGuest = func(code, subject string) bool { return collect.IgnoresForGuest(s, code, subject) }
 		for code, limit := range s.Profile.Thresholds {
 			j.Limits[code] = judge.Limit{Warning: limit.Warning, Critical: limit.Critical}
 		}

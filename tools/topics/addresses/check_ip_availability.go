@@ -55,7 +55,7 @@ var CheckIPTool = toolkit.Define("check_ip_availability", "Check whether an IP a
 		if err != nil {
 			return nil, err
 		}
-		if err := s.Permitted(netip.PrefixFrom(a, a.BitLen())); err != nil {
+		if err := collect.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())); err != nil {
 			return nil, err
 		}
 		b, err := addressbook.Read(s, in.Bridge)

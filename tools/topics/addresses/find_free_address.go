@@ -110,7 +110,7 @@ func (l *FreeList) Proven() (addresses []string, isAll, hasCaveat bool) {
 // searchScope returns the networks of which one is searched. If text is a range, that is the one which has it.
 func searchScope(s *collect.Session, text string) (networks []netip.Prefix, within profiles.AddressRange, err error) {
 	if !strings.Contains(text, "-") && !profiles.NamesRange(text) {
-		networks, err = s.Networks(text)
+		networks, err = collect.ChooseNetworks(s, text)
 		return networks, within, err
 	}
 	ranges, err := profiles.ParseAddressRanges(text, nil)
@@ -124,7 +124,7 @@ func searchScope(s *collect.Session, text string) (networks []netip.Prefix, with
 			return []netip.Prefix{n}, within, nil
 		}
 	}
-	permitted := func(a netip.Addr) error { return s.Permitted(netip.PrefixFrom(a, a.BitLen())) }
+	permitted := func(a netip.Addr) error { return collect.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())) }
 	return nil, within, cmp.Or(permitted(within.First), permitted(within.Last),
 		error(collect.Errorf(show.InvalidArgument, "%s spans several of permitted_networks", within)))
 }

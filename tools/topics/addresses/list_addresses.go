@@ -67,8 +67,8 @@ func cutByAddress(rows []model.AddressRow, offset, limit int) ([]model.AddressRo
 
 // outsideOf names the addresses that the list of guests has, and that none of some networks contains.
 func outsideOf(s *collect.Session, networks []netip.Prefix, guest string) (lines []string) {
-	known := guestaddresses.Open(s, s.Last())
-	for _, p := range guestaddresses.Guests(s.Last()) {
+	known := guestaddresses.Open(s, collect.LastInventory(s))
+	for _, p := range guestaddresses.Guests(collect.LastInventory(s)) {
 		for _, text := range known.Listed(p).Addresses {
 			address, err := netip.ParseAddr(text)
 			isInside := slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(address) })
@@ -183,7 +183,7 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
 	toolkit.Policy[listAddressesIn, *AddressList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(addressColumns, "address")},
 	func(s *collect.Session, in listAddressesIn) (*AddressList, error) {
-		networks, err := s.Networks(in.Network)
+		networks, err := collect.ChooseNetworks(s, in.Network)
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +193,7 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 		}
 		view, guest := in.View(), ""
 		if in.Guest != "" {
-			p, err := s.Last().Find(in.Guest)
+			p, err := collect.LastInventory(s).Find(in.Guest)
 			if err != nil {
 				return nil, err
 			}

@@ -76,7 +76,7 @@ type backupCoverageIn struct {
 // guest's VMID, or 0. With a node, it keeps that node's guests, and the findings about all jobs
 // of its cluster, since they can affect it.
 func backedUp(s *collect.Session, guest collect.Text, node string, archives bool) (reports []judge.BackupReport, only int, err error) {
-	inv, err := s.Inventory(collect.NeedCluster | collect.NeedConfigs | collect.NeedPools | collect.NeedLive)
+	inv, err := collect.ReadInventory(s, collect.NeedCluster|collect.NeedConfigs|collect.NeedPools|collect.NeedLive)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -96,7 +96,7 @@ func backedUp(s *collect.Session, guest collect.Text, node string, archives bool
 	}
 	reports = backupsOf(s, inv, clusters, archives)
 	if node != "" {
-		s.OldFiles(clusters[0]) // without quorum, a guest may have moved
+		collect.MissOldFiles(s, clusters[0]) // without quorum, a guest may have moved
 		reports[0].Guests = show.Only(reports[0].Guests, func(g model.GuestBackup) bool { return at.Wants(g.Node) })
 		if len(reports[0].Guests) == 0 {
 			return nil, only, nil // no job affects an empty node
@@ -122,7 +122,7 @@ func tallyOf(reports []judge.BackupReport, only int) model.BackupTally {
 // backupsOf reads and judges the backups of clusters, side by side.
 func backupsOf(s *collect.Session, inv *collect.Inventory, clusters []*collect.Cluster, archives bool) []judge.BackupReport {
 	return collect.Each(clusters, func(c *collect.Cluster) judge.BackupReport {
-		return toolkit.JudgeOf(s).Backups(s.Backups(inv, c, archives))
+		return toolkit.JudgeOf(s).Backups(collect.ReadBackups(s, inv, c, archives))
 	})
 }
 

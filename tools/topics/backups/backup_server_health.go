@@ -37,7 +37,7 @@ var BackupServerHealthTool = toolkit.Define("backup_server_health", "Check Proxm
 		var inv *collect.Inventory
 		if len(entries) > 0 {
 			// The nodes only add which jobs write to the server, which must work without them.
-			inv, err = s.Isolated().InventoryIfAny(collect.NeedCluster | collect.NeedPools)
+			inv, err = collect.ReadInventoryIfAny(s.Isolated(), collect.NeedCluster|collect.NeedPools)
 			s.Note("", err)
 		}
 		out := &BackupServerList{Servers: collect.Each(entries, func(e *collect.Entry) judge.BackupServerHealth {

@@ -129,7 +129,7 @@ func (l *Backups) NeedsYou() bool {
 
 // OfGuest reads the backups of a guest's cluster for a question about that guest.
 func OfGuest(s *collect.Session, inv *collect.Inventory, guest *collect.Place) *model.Backups {
-	view := s.FocusedOn(guest)
+	view := collect.FocusedOn(s, guest)
 	defer s.Inherit(view)
-	return view.Backups(inv, guest.In, true)
+	return collect.ReadBackups(view, inv, guest.In, true)
 }

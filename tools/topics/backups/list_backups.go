@@ -136,7 +136,7 @@ var ListBackupsTool = toolkit.Define("list_backups", "List backup archives",
 		var names []string
 		reader := s
 		if in.Storage != "" {
-			reader = s.FocusedOn(nil, in.Storage)
+			reader = collect.FocusedOn(s, nil, in.Storage)
 			defer s.Inherit(reader)
 		}
 		for _, r := range backupsOf(reader, inv, clusters, true) {

@@ -217,7 +217,7 @@ func snapshotsOf(s *collect.Session, places []*collect.Place) ([]model.GuestSnap
 		if c := p.In; c.Cluster != nil && c.Has(collect.NeedCluster) {
 			storages = c.Cluster.Storages
 		}
-		out[i], findings[i] = j.GuestSnapshots(p.Subject(), p.Guest, *p.Config, s.Snapshots(p), storages)
+		out[i], findings[i] = j.GuestSnapshots(p.Subject(), p.Guest, *p.Config, collect.ReadSnapshots(s, p), storages)
 	})
 	return out, slices.Concat(findings...)
 }

@@ -190,7 +190,7 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 		}
 		inv := hosts.Inv
 		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.Logs().AllowAny() == nil, flags: toolkit.ProfileFlags(s)}
-		out.labels = judge.GuestLabels(toolkit.InventoryGuests(s.Last()))
+		out.labels = judge.GuestLabels(toolkit.InventoryGuests(collect.LastInventory(s)))
 		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
 			return out, out.ofBackupServers(s, hosts, in, since)
 		}
@@ -265,7 +265,7 @@ func namesOnlyABackupServer(s *collect.Session, name collect.Text) bool {
 	if lookup.BackupServerNamed(s, string(name)) == nil {
 		return false
 	}
-	inv, err := s.Isolated().Inventory(collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s.Isolated(), collect.NeedConfigs)
 	if err == nil {
 		_, err = inv.Find(name)
 	}
@@ -329,7 +329,7 @@ func taskRowsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, 
 	var rows []model.Task
 	var windows []model.TaskWindow
 	names := model.GuestNames(c.View(inv))
-	read := func(node string) model.TaskFacts { return s.TaskFacts(inv, c, node, since) }
+	read := func(node string) model.TaskFacts { return collect.ReadTaskFacts(s, inv, c, node, since) }
 	for _, v := range collect.Each(show.Only(c.Nodes(), at.Wants), read) {
 		v.Names = names
 		rows, windows = append(rows, model.TaskRows(v, since)...), append(windows, v.Window(since))

@@ -140,7 +140,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 			since = oldest
 			out.Unseen = append(out.Unseen, fmt.Sprintf("changes other than outages that are older than %d days", MostDays))
 		}
-		inv, err := s.Inventory(collect.NeedConfigs | collect.NeedPools | collect.NeedCluster | collect.NeedLive)
+		inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedPools|collect.NeedCluster|collect.NeedLive)
 		if err != nil {
 			return savedChanges(s, in, out, since, sites, err)
 		}
@@ -165,7 +165,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 			func() { containers = containerEventsOf(s, inv, only, at) },
 		)
 		if only != 0 && len(clusters) == 1 {
-			home, _ = s.Home(inv.Label(clusters[0]), only)
+			home, _ = collect.FindHome(s, inv.Label(clusters[0]), only)
 		}
 		events = append(events, containers...)
 		events, unseen := lookEventsOf(s, inv, since, until, in.Before == "", only != 0, events, sites)
@@ -191,7 +191,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 // NodeEventsOf are the events that a cluster's nodes, or one of them, know of, and what
 // they do not.
 func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, at collect.Site, since time.Time) (events []model.Event, unseen []string) {
-	s.OfflineNodes(c, at.Node)
+	collect.MissOfflineNodes(s, c, at.Node)
 	tasks, windows := taskRowsOf(s, inv, c, at, since)
 	guestTypes := map[int]string{}
 	for _, g := range c.State.Guests {
@@ -206,7 +206,7 @@ func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster
 	names := model.GuestNames(c.View(inv))
 	// The web page of one node is asked to change another.
 	told := collect.Each(c.Nodes(), func(node string) (out []model.Event) {
-		e, _ := s.EntryOf(c, node)
+		e, _ := collect.EntryOf(s, c, node)
 		if e == nil {
 			return nil
 		}
@@ -215,7 +215,7 @@ func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster
 			return out
 		}
 		if changes := collect.Tell(s, e, "package-log", parse.PackageChanges).Value; len(changes) > 0 {
-			out = append(out, model.PackageEvents(node, changes, s.Zone(e))...)
+			out = append(out, model.PackageEvents(node, changes, collect.ReadZone(s, e))...)
 		}
 		if boot := c.Boot(node); boot > 0 {
 			out = append(out, model.Event{
@@ -231,12 +231,12 @@ func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster
 // containerEventsOf asks the containers of the guests and hosts that are wanted.
 func containerEventsOf(s *collect.Session, inv *collect.Inventory, only int, at collect.Site) []model.Event {
 	nodes := map[string]string{}
-	places := slices.DeleteFunc(s.ScannedDockerPlaces(inv), func(p *collect.DockerPlace) bool {
+	places := slices.DeleteFunc(collect.ScannedDockerPlaces(s, inv), func(p *collect.DockerPlace) bool {
 		if p.Guest == nil {
 			return only != 0 || at.Node != ""
 		}
 		nodes[fmt.Sprint(inv.Label(p.Guest.In), p.Guest.VMID)] = p.Guest.Node
 		return only != 0 && p.Guest.VMID != only || !at.Wants(p.Guest.Node)
 	})
-	return model.ContainerEvents(model.Containers(collect.Answers(s.AskDocker(places))...), func(w model.Where) string { return nodes[fmt.Sprint(w.Cluster, w.Guest)] })
+	return model.ContainerEvents(model.Containers(collect.Answers(collect.ReadContainers(s, places))...), func(w model.Where) string { return nodes[fmt.Sprint(w.Cluster, w.Guest)] })
 }

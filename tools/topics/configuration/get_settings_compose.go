@@ -46,9 +46,9 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 		if !slices.ContainsFunc(places, func(p *collect.DockerPlace) bool { return p.Err != nil }) && search.Cluster.IsComplete() {
 			return listing, unknownStack(places, name)
 		}
-		for _, p := range collect.Each(places, s.ListRootRuntime) { // the search did not ask why a machine runs no Docker
+		for _, p := range collect.ListRootRuntimes(s, places) { // the search did not ask why a machine runs no Docker
 			if p.Place.HidesContainers {
-				s.MissPlace(p)
+				collect.MissPlace(s, p)
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 		if chosen == nil || p.Place.Runtime != string(runtimes.Docker) {
 			return nil
 		}
-		query := workloadread.Query{Session: s, Place: s.WithFallback(p)}
+		query := workloadread.Query{Session: s, Place: collect.WithFallback(s, p)}
 		sections, err := query.ComposeSources(p.Containers, chosen).Sections(chosen, documentBytes(s))
 		s.Miss(p.ProblemNode(), err)
 		return sections
@@ -77,7 +77,7 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 // composePlaces asks the machines that a subject names, and returns the rest of it.
 func composePlaces(search containers.StackSearch, subject collect.Text) (places []*collect.DockerPlace, name string, err error) {
 	s := search.Runtimes
-	places, inv, err := search.Cluster.DockerPlaces("", "")
+	places, inv, err := collect.FindDockerPlaces(search.Cluster, "", "")
 	if err != nil {
 		return nil, "", err
 	}
@@ -109,18 +109,18 @@ func askForCompose(s *collect.Session, places []*collect.DockerPlace, name strin
 	isRootDocker := func(p *collect.DockerPlace) bool {
 		return p.Place.Runtime == string(runtimes.Docker) && p.Place.UID == ""
 	}
-	defer s.WhenListed(isRootDocker, func(view *collect.Session, listed []*collect.DockerPlace) {
+	defer collect.WhenListed(s, isRootDocker, func(view *collect.Session, listed []*collect.DockerPlace) {
 		isChosen, docker := containers.InStack(name), listed[0]
 		if len(places) == 1 {
 			isChosen = containers.ContainersNamed(containers.ContainersIn(listed), name)
 		}
 		chosen := show.Only(model.Containers(docker.RuntimeAnswer), isChosen)
 		if chosen != nil && !slices.ContainsFunc(chosen, func(c model.Container) bool { return c.Swarm }) {
-			workloadread.Query{Session: view, Place: view.WithFallback(docker)}.ComposeSources(docker.Containers, chosen)
+			workloadread.Query{Session: view, Place: collect.WithFallback(view, docker)}.ComposeSources(docker.Containers, chosen)
 		}
 	})()
 	if name == "" { // a list of everything must say where Docker is stopped
-		return s.AskDocker(places)
+		return collect.ReadContainers(s, places)
 	}
 	return containers.AskRuntimes(s, places)
 }

@@ -30,7 +30,7 @@ type dockerReader func(workloadread.Query) ([]settings.Section, error)
 // subject is a guest or Docker host, or else a node, container, Compose project or network.
 func dockerSettings(read dockerReader, newListing func() settings.Listing, notes ...string) settingsReader {
 	return func(s *collect.Session, subject collect.Text) (settings.Listing, error) {
-		places, inv, err := s.DockerPlaces("", "")
+		places, inv, err := collect.FindDockerPlaces(s, "", "")
 		if err != nil {
 			return settings.Listing{}, err
 		}
@@ -82,7 +82,7 @@ func dockerSections(s *collect.Session, place *collect.DockerPlace, read dockerR
 	if place.Off() {
 		return nil
 	}
-	query := workloadread.Query{Session: s, Place: s.WithFallback(place)}
+	query := workloadread.Query{Session: s, Place: collect.WithFallback(s, place)}
 	miss := func(format string) {
 		s.Miss(place.ProblemNode(), collect.Errorf(show.Unsupported, format, place.Name()).WithCause(show.CauseNotInspectable))
 	}
@@ -97,7 +97,7 @@ func dockerSections(s *collect.Session, place *collect.DockerPlace, read dockerR
 	if seen.Docker == parse.CannotTell {
 		miss("whether Docker runs in %s is unknown, and a query could start it")
 	}
-	daemons := s.RootlessDaemons(query.Place, seen)
+	daemons := collect.FindRootlessDaemons(s, query.Place, seen)
 	if seen.Docker == parse.Present {
 		daemons = slices.Insert(daemons, 0, query.Place)
 	}

@@ -20,7 +20,7 @@ func readInsideGuests(s *collect.Session, subject collect.Text, read func(*colle
 	guests := map[[2]string]*collect.Place{}
 	listing, err := bySubject(collect.NeedConfigs|collect.NeedLive, func(s *collect.Session, inv *collect.Inventory) (all settings.Listing) {
 		for _, c := range inv.Clusters {
-			s.OfflineNodes(c, "")
+			collect.MissOfflineNodes(s, c, "")
 			for _, p := range inv.Places(c) {
 				section := settings.Section{Kind: "guest", ID: strconv.Itoa(p.VMID), Name: p.Name, Host: p.Node, Cluster: p.Cluster}
 				section.Guest, section.IsTemplate = show.Guest(p.Type, p.VMID, p.Name), p.Template

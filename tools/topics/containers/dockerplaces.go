@@ -44,7 +44,7 @@ func AskRuntimes(s *collect.Session, places []*collect.DockerPlace) []*collect.D
 	for _, p := range places {
 		p.Brief = len(places) > 1
 	}
-	return s.AskDocker(places)
+	return collect.ReadContainers(s, places)
 }
 
 // ContainersIn returns the containers of places that have been asked.
@@ -81,7 +81,7 @@ func PlacesNamed(s *collect.Session, inv *collect.Inventory, all []*collect.Dock
 	if subject == "" {
 		return nil
 	}
-	if hosts, _, err := s.DockerPlaces("", strings.TrimPrefix(string(subject), "host/")); err == nil {
+	if hosts, _, err := collect.FindDockerPlaces(s, "", strings.TrimPrefix(string(subject), "host/")); err == nil {
 		return hosts
 	}
 	if inv != nil {

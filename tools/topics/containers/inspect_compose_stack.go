@@ -36,7 +36,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
 	func(s *collect.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		search := NewStackSearch(s)
-		places, inv, err := search.Cluster.DockerPlaces(in.Guest, in.Host)
+		places, inv, err := collect.FindDockerPlaces(search.Cluster, in.Guest, in.Host)
 		if err != nil {
 			return nil, err
 		}
@@ -115,13 +115,13 @@ func stackChoice(at *collect.DockerPlace, project string, isFiltered bool) show.
 // askBesideBackups also fills the session's cache with the backups of VMs that are read over SSH. It
 // lists storages only if the stack can be nowhere else.
 func askBesideBackups(s *collect.Session, inv *collect.Inventory, places []*collect.DockerPlace) (answered []*collect.DockerPlace) {
-	reads := []func(){func() { answered = s.AskDocker(places) }}
+	reads := []func(){func() { answered = collect.ReadContainers(s, places) }}
 	for _, p := range places {
 		if guest := p.Guest; guest != nil && guest.Type == "qemu" && !p.Off() {
-			s.OtherNumbers(guest.In) // which changes the inventory
+			collect.ReadOtherNumbers(s, guest.In) // which changes the inventory
 			reads = append(reads, func() {
 				if guest.Routes(s).ReadsOverSSH() {
-					s.FocusedOn(guest).Backups(inv, guest.In, len(places) == 1)
+					collect.ReadBackups(collect.FocusedOn(s, guest), inv, guest.In, len(places) == 1)
 				}
 			})
 		}
@@ -220,7 +220,7 @@ func guestFilesOf(s *collect.Session, inv *collect.Inventory, p *collect.DockerP
 	collect.Together(
 		func() {
 			if p.Guest.Type == "lxc" {
-				f.Mounts = s.GuestMounts(p)
+				f.Mounts = collect.ReadGuestMounts(s, p)
 			}
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },

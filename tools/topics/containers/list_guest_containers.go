@@ -79,13 +79,13 @@ func (in listGuestContainersIn) places(s *collect.Session) ([]*collect.DockerPla
 		in.Guest, in.Node = in.Guest+" on "+collect.Text(in.Node), ""
 	}
 	if in.Node == "" {
-		places, _, err := s.DockerPlaces(in.Guest, in.Host)
+		places, _, err := collect.FindDockerPlaces(s, in.Guest, in.Host)
 		return places, err
 	}
 	if in.Host != "" {
 		return nil, collect.Errorf(show.InvalidArgument, "specify either node or host, not both")
 	}
-	inv, err := s.Inventory(collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, collect.NeedContainers)
 	if err != nil {
 		return nil, err
 	}
@@ -93,8 +93,8 @@ func (in listGuestContainersIn) places(s *collect.Session) ([]*collect.DockerPla
 	if err != nil {
 		return nil, err
 	}
-	s.OfflineNodes(site.Cluster, site.Node)
-	return show.Only(s.Isolated().AllDockerPlaces(inv), func(p *collect.DockerPlace) bool {
+	collect.MissOfflineNodes(s, site.Cluster, site.Node)
+	return show.Only(collect.AllDockerPlaces(s.Isolated(), inv), func(p *collect.DockerPlace) bool {
 		if p.Guest == nil {
 			return p.Entry.IsNamed(site.Node)
 		}
@@ -213,7 +213,7 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		if err != nil {
 			return nil, err
 		}
-		places = survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s, s.AskDocker(places)))
+		places = survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s, collect.ReadContainers(s, places)))
 		answers := collect.Answers(places)
 		out := &ContainerList{Places: model.Places(answers), NotSearched: []string{}, view: in.View()}
 		for _, p := range out.Places {

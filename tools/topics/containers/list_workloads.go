@@ -85,7 +85,7 @@ func (l *WorkloadList) Tables() []show.Table {
 // ReadWorkloads answers list_workloads.
 func ReadWorkloads(s *collect.Session, place *collect.DockerPlace, in ListWorkloadsIn) (r workloads.Report, err error) {
 	s.Whole = true
-	query := workloadread.Query{Session: s, Place: s.WithFallback(place), Name: in.Name}
+	query := workloadread.Query{Session: s, Place: collect.WithFallback(s, place), Name: in.Name}
 	switch {
 	case in.Topic == "services":
 		r, err = query.Services()
@@ -108,14 +108,14 @@ func ReadWorkloads(s *collect.Session, place *collect.DockerPlace, in ListWorklo
 // machine by a slower or more limited route.
 func workloadPlace(s *collect.Session, subject collect.Text) (*collect.DockerPlace, error) {
 	name := string(subject)
-	hosts, _, err := s.DockerPlaces("", cmp.Or(strings.TrimPrefix(name, "host/"), name))
+	hosts, _, err := collect.FindDockerPlaces(s, "", cmp.Or(strings.TrimPrefix(name, "host/"), name))
 	if err == nil {
 		return hosts[0], nil
 	}
 	if len(s.Nodes) == 0 {
 		return nil, err
 	}
-	inv, err := s.Inventory(collect.NeedConfigs | collect.NeedLive)
+	inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedLive)
 	if err != nil {
 		return nil, err
 	}

@@ -11,14 +11,14 @@ import (
 
 // allWorkloads puts the rows of all running machines into one report.
 func allWorkloads(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
-	guests, inv, err := s.DockerPlaces("", "")
+	guests, inv, err := collect.FindDockerPlaces(s, "", "")
 	if err != nil {
 		return nil, err
 	}
 	var places []*collect.DockerPlace
 	for _, node := range inspect.Nodes(inv) {
 		place, err := nodePlace(node)
-		if s.Miss(node.Node, err); err == nil && !s.IsDockerHost(place.Entry) {
+		if s.Miss(node.Node, err); err == nil && !collect.IsDockerHost(s, place.Entry) {
 			places = append(places, place)
 		}
 	}

@@ -175,7 +175,7 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	if err != nil {
 		return nil, err
 	}
-	places = s.AskDocker(places)
+	places = collect.ReadContainers(s, places)
 	places = guestaddresses.WithLANAddresses(s, places)
 	runtimes := stackread.Of(s, places, collect.WaitUntilSure)
 	for _, r := range runtimes {

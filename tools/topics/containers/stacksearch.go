@@ -33,7 +33,7 @@ func (q StackSearch) ReportOnly(own, asked []*collect.DockerPlace) (unsearched s
 	for _, p := range asked {
 		switch {
 		case slices.Contains(own, p):
-			q.result.MissPlace(p)
+			collect.MissPlace(q.result, p)
 		case p.Place.Status == model.PlaceNodeOffline:
 			names = show.AppendOnce(names, "node "+p.Place.Node)
 		case p.Off(): // what is not running cannot be mistaken for what was found
@@ -55,7 +55,7 @@ func (q StackSearch) ReportOnly(own, asked []*collect.DockerPlace) (unsearched s
 			q.result.Note("", (*collect.Error)(&gap))
 		}
 	}
-	if inv := q.result.Last(); inv != nil {
+	if inv := collect.LastInventory(q.result); inv != nil {
 		names = append(names, show.Each(inv.Unplaced, func(e *collect.Entry) string { return "node " + e.Name() })...)
 	}
 	return show.If(names != nil, "Not searched: "+show.Few(names)+".")

@@ -88,7 +88,7 @@ func (k storedKind[T]) tool(title, description string) toolkit.Tool {
 }
 
 func (k storedKind[T]) list(s *collect.Session, places []*collect.DockerPlace, in storedIn) *storedList[T] {
-	places = s.AskDocker(places)
+	places = collect.ReadContainers(s, places)
 	out := &storedList[T]{NotSearched: UnsearchedMachines(model.Places(collect.Answers(places))), kind: k, view: in.View(), lacksSize: !in.wantsSizes()}
 	places = show.Only(places, func(p *collect.DockerPlace) bool {
 		return p.Place.Status == model.PlaceOK && (p.Place.Runtime == "docker" || p.Place.Runtime == "podman")
@@ -156,13 +156,13 @@ func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, runtimes
 	var objects stackfiles.Objects
 	var err error
 	collect.Together(
-		func() { objects, err = s.DockerObjects(p) },
+		func() { objects, err = collect.ReadDockerObjects(s, p) },
 		func() {
-			m.Stacks, m.Seen = stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks, s.SeenStacks(p)
+			m.Stacks, m.Seen = stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks, collect.LoadSeenStacks(s, p)
 		},
 		func() {
 			if withSizes {
-				disk, err := workloadread.Query{Session: s, Place: s.WithFallback(p)}.Disk()
+				disk, err := workloadread.Query{Session: s, Place: collect.WithFallback(s, p)}.Disk()
 				s.Miss(p.ProblemNode(), err)
 				m.Sizes = model.ValueOr(disk.Objects, workload.DiskObjects{})
 			}
@@ -222,9 +222,9 @@ func storedColumns[T storedRow](name column.Column[T], further ...column.Column[
 
 // storedForModel answers the topics volumes and images of list_workloads.
 func storedForModel(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
-	s.Declare(collect.EarlySearch)
+	collect.Declare(s, collect.EarlySearch)
 	quiet := s.Isolated() // another machine does not matter if one is named
-	places, inv, err := quiet.DockerPlaces("", "")
+	places, inv, err := collect.FindDockerPlaces(quiet, "", "")
 	if err != nil {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 		return nil, collect.Errorf(show.InvalidArgument, "%v", err).WithHint("write a range as 8000-8999")
 	}
 	s.Whole = true
-	s.Declare(collect.EarlySearch)
+	collect.Declare(s, collect.EarlySearch)
 	place, inv, err := machineOfPorts(s, in.Guest)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 	var hosts []services.Host
 	var unreadProxies []string
 	collect.Together(
-		func() { places = s.AskDocker([]*collect.DockerPlace{place}) },
+		func() { places = collect.ReadContainers(s, []*collect.DockerPlace{place}) },
 		func() { hosts, unreadProxies = surveyProxies(s, inv) },
 	)
 	out := &FreePorts{Machine: place.Name(), Range: within.String(), Free: []int{}, Skipped: []portclaims.Claim{}, wanted: in.Count}
@@ -144,7 +144,7 @@ func (f *FreePorts) settle(s *collect.Session) {
 func machineOfPorts(s *collect.Session, name collect.Text) (_ *collect.DockerPlace, inv *collect.Inventory, err error) {
 	if len(s.Nodes) > 0 {
 		s.Ahead("processes")
-		if inv, err = s.Inventory(collect.NeedContainers | collect.NeedConfigs | collect.NeedLive); err != nil {
+		if inv, err = collect.ReadInventory(s, collect.NeedContainers|collect.NeedConfigs|collect.NeedLive); err != nil {
 			return nil, nil, err
 		}
 		var guest *collect.Place
@@ -152,7 +152,7 @@ func machineOfPorts(s *collect.Session, name collect.Text) (_ *collect.DockerPla
 			return collect.NewDockerPlace(guest), inv, nil
 		}
 	}
-	hosts, _, hostErr := s.DockerPlaces("", strings.TrimPrefix(string(name), "host/"))
+	hosts, _, hostErr := collect.FindDockerPlaces(s, "", strings.TrimPrefix(string(name), "host/"))
 	if hostErr != nil {
 		return nil, nil, cmp.Or(err, hostErr)
 	}

@@ -75,7 +75,7 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 			return nil, err
 		}
 		if scope.query.Port != 0 {
-			s.Declare(collect.EarlySearch)
+			collect.Declare(s, collect.EarlySearch)
 		}
 		hosts := scope.survey(s)
 		for _, h := range hosts {

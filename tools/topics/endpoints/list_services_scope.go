@@ -31,7 +31,7 @@ func newServiceScope(s *collect.Session, in listServicesIn) (scope serviceScope,
 	needsCluster := len(s.Dockers) == 0 || in.Guest != "" || in.Node != ""
 	if needsCluster || len(s.Nodes) > 0 {
 		s.Ahead("lxc-services", "processes", "node-units")
-		scope.inv, err = s.Inventory(collect.NeedConfigs | collect.NeedPools | collect.NeedCluster | collect.NeedLive)
+		scope.inv, err = collect.ReadInventory(s, collect.NeedConfigs|collect.NeedPools|collect.NeedCluster|collect.NeedLive)
 		if err != nil && needsCluster {
 			return scope, err
 		}
@@ -155,7 +155,7 @@ func (scope serviceScope) hosts(s *collect.Session) []services.Host {
 		jobs = append(jobs, func() services.Host { return survey.Node(s, scope.inv, scope.site) })
 	}
 	withRuntimes := map[string]*collect.DockerPlace{}
-	for _, place := range s.Isolated().ScannedDockerPlaces(scope.inv) { // other nodes may be offline
+	for _, place := range collect.ScannedDockerPlaces(s.Isolated(), scope.inv) { // other nodes may be offline
 		withRuntimes[place.Place.Subject("")] = place
 	}
 	for _, p := range scope.guests() {
@@ -163,7 +163,7 @@ func (scope serviceScope) hosts(s *collect.Session) []services.Host {
 		if place, ok := withRuntimes[p.Subject()]; ok {
 			places = append(places, place)
 		}
-		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, collect.Answers(s.AskDocker(places))) })
+		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, collect.Answers(collect.ReadContainers(s, places))) })
 	}
 	return collect.Each(jobs, func(job func() services.Host) services.Host { return job() })
 }

@@ -19,7 +19,7 @@ import (
 // askSites probes the sites of the listed services. If the list is not filtered, it includes those of
 // its hosts that lead to no known service, and in a list of the whole profile the devices and backup servers.
 func (scope serviceScope) askSites(s *collect.Session, hosts []services.Host, rows []servicelist.Row, port int, unfiltered bool) []uptime.Row {
-	if !s.Probing() {
+	if !collect.AreProbesOn(s) {
 		return nil
 	}
 	isWhole := scope.guest == nil && scope.site.Node == ""

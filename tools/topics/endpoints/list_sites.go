@@ -108,7 +108,7 @@ var ListSitesTool = toolkit.Define("list_sites", "List web sites with their rout
 			chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
 		}
 		isPartial := len(out.NotInspected) > 0 || !s.IsComplete()
-		if s.Probing() {
+		if collect.AreProbesOn(s) {
 			asked := show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) })
 			plan.Ask(s, asked, sitecheck.Diagnosis)
 			why.AskRedirectTargets(s, plan, asked, nil)

@@ -29,8 +29,8 @@ func surveyProxies(s *collect.Session, inv *collect.Inventory) (hosts []services
 			doubts = show.AppendOnce(doubts, "a machine that may have a proxy: "+gap.Message)
 		}
 	}
-	places := show.Only(quiet.ScannedDockerPlaces(inv), func(p *collect.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
-	hosts = survey.Listeners(quiet, inv, collect.Answers(quiet.AskDocker(places)))
+	places := show.Only(collect.ScannedDockerPlaces(quiet, inv), func(p *collect.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
+	hosts = survey.Listeners(quiet, inv, collect.Answers(collect.ReadContainers(quiet, places)))
 	remembered, _ := baseline.Known(s)
 	hosts, failures := sites.SurveyProxies(quiet, inv, hosts, remembered)
 	return hosts, append(doubts, failures...)

@@ -41,12 +41,12 @@ func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
 // claimsOfStacksOn takes hosts whose runtimes the session has asked already.
 func claimsOfStacksOn(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []portclaims.Claim {
 	quiet := s.Isolated()
-	places := model.Index(quiet.ScannedDockerPlaces(inv), func(p **collect.DockerPlace) string { return (*p).Place.Subject("") })
+	places := model.Index(collect.ScannedDockerPlaces(quiet, inv), func(p **collect.DockerPlace) string { return (*p).Place.Subject("") })
 	found := collect.Each(hosts, func(h services.Host) []portclaims.Claim {
 		if len(h.Runtimes) == 0 || places[h.Subject] == nil {
 			return nil
 		}
-		own, _ := claimsOfStacks(quiet, h, quiet.AskDocker([]*collect.DockerPlace{*places[h.Subject]}), collect.WaitBriefly)
+		own, _ := claimsOfStacks(quiet, h, collect.ReadContainers(quiet, []*collect.DockerPlace{*places[h.Subject]}), collect.WaitBriefly)
 		return own
 	})
 	return slices.Concat(found...)

@@ -16,10 +16,10 @@ func MissStoppedDockers(s *collect.Session, inv *collect.Inventory, hosts []serv
 	if suspects == nil {
 		return nil
 	}
-	places := s.Isolated().AllDockerPlaces(inv)
+	places := collect.AllDockerPlaces(s.Isolated(), inv)
 	return slices.Concat(collect.Each(suspects, func(h services.Host) []*collect.Error {
 		found := model.Find(places, func(p *collect.DockerPlace) bool { return p.Place.Subject("") == h.Subject })
-		if found == nil || !h.DockerStopped && !s.ListRootRuntime(*found).Place.HidesContainers {
+		if found == nil || !h.DockerStopped && !collect.ListRootRuntime(s, *found).Place.HidesContainers {
 			return nil
 		}
 		problem := collect.DockerStopped((*found).Place.Where)

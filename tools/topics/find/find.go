@@ -65,7 +65,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 		if err != nil {
 			return nil, err
 		}
-		places, inv, err := s.DockerPlaces("", "")
+		places, inv, err := collect.FindDockerPlaces(s, "", "")
 		if err != nil {
 			return nil, err
 		}
@@ -184,7 +184,7 @@ func (q findQuery) isName() bool { return q.mac == "" && plainName.MatchString(s
 // portCaveat names the machines whose sockets a search for a port leaves out.
 func (f *finder) portCaveat() string {
 	port := f.query.port
-	skippedHost := len(f.s.DockerHosts()) > 0 && (!f.query.hasHost() || len(f.owners)+len(f.published) == 0)
+	skippedHost := len(collect.DockerHosts(f.s)) > 0 && (!f.query.hasHost() || len(f.owners)+len(f.published) == 0)
 	where := show.Join(" and ", show.If(f.skippedVM, "VMs"), show.If(skippedHost, "Docker hosts"))
 	if port.Number == 0 || f.isVMID || where == "" {
 		return ""

@@ -15,7 +15,7 @@ import (
 
 // readContainers also reads the ports that only sockets tell, if the text can be a port.
 func (f *finder) readContainers(places []*collect.DockerPlace) []*collect.DockerPlace {
-	places = f.s.AskDocker(places)
+	places = collect.ReadContainers(f.s, places)
 	if f.query.port.Number != 0 {
 		places = survey.WithSharedPorts(f.s, survey.WithLANAddresses(f.s, places))
 	}

@@ -75,7 +75,7 @@ func (f *finder) readNetwork(c *collect.Cluster, node string) (n nodeNetwork) {
 	if !f.query.address.IsValid() && f.query.mac == "" {
 		return n
 	}
-	entry, _ := f.s.EntryOf(c, node)
+	entry, _ := collect.EntryOf(f.s, c, node)
 	if entry == nil {
 		return n
 	}
@@ -264,7 +264,7 @@ func (f *finder) dropDeviceOf(c model.Container) {
 
 // isDockerHostAddress reports whether pvelens reaches a Docker host at the queried address.
 func (f *finder) isDockerHostAddress(name string) bool {
-	entry := f.s.Destination("", name)
+	entry := collect.FindDestination(f.s, "", name)
 	if entry == nil {
 		return false
 	}
@@ -275,11 +275,11 @@ func (f *finder) isDockerHostAddress(name string) bool {
 func (f *finder) searchListeners() {
 	for _, c := range f.inv.Clusters {
 		sockets := collect.By(c.Nodes(), func(node string) map[int][]parse.Listener {
-			entry, _ := f.s.EntryOf(c, node)
+			entry, _ := collect.EntryOf(f.s, c, node)
 			if entry == nil {
 				return nil
 			}
-			byVMID, err := f.s.Listeners(entry)
+			byVMID, err := collect.ReadListeners(f.s, entry)
 			f.s.Miss(node, err)
 			return byVMID
 		})

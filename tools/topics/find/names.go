@@ -30,8 +30,8 @@ func Recall(ctx context.Context, env *collect.Env, profile, name string) *collec
 		return nil
 	}
 	defer s.Close()
-	s.Tool = FindTool.Name                       // for the audit log
-	_, _ = s.InventoryIfAny(collect.NeedConfigs) // without one, it still knows the Docker hosts
+	s.Tool = FindTool.Name                                    // for the audit log
+	_, _ = collect.ReadInventoryIfAny(s, collect.NeedConfigs) // without one, it still knows the Docker hosts
 	return locate.Recall(s, show.Sought{Name: name})
 }
 

@@ -28,7 +28,7 @@ var GetGuestConfigTool = toolkit.Define("get_guest_config", "Show a guest's conf
 		if !collect.Digits(string(in.Guest)) {
 			need |= collect.NeedConfigs // the name may stand nowhere else
 		}
-		inv, err := s.Inventory(need)
+		inv, err := collect.ReadInventory(s, need)
 		if err != nil {
 			return nil, err
 		}
@@ -36,7 +36,7 @@ var GetGuestConfigTool = toolkit.Define("get_guest_config", "Show a guest's conf
 		if err != nil {
 			return nil, err
 		}
-		s.OfflineNodes(p.In, p.Node)
+		collect.MissOfflineNodes(s, p.In, p.Node)
 		cfg, whole, err := pvesettings.Guest(s, p)
 		if err != nil {
 			return nil, err

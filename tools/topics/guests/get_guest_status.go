@@ -19,9 +19,9 @@ var GetGuestStatusTool = toolkit.Define("get_guest_status", "Show a guest's stat
 		"To diagnose a problem, use guest_health_summary.",
 	toolkit.Policy[getGuestStatusIn, *judge.GuestStatus]{MaxBytes: toolkit.MaxConcise},
 	func(s *collect.Session, in getGuestStatusIn) (*judge.GuestStatus, error) {
-		_, p, err := s.GuestNow(in.Guest)
+		_, p, err := collect.ReadGuest(s, in.Guest)
 		if err != nil {
 			return nil, err
 		}
-		return judge.BuildGuestStatus(s.Look(p, p.Lock != "")), nil
+		return judge.BuildGuestStatus(collect.ReadGuestLook(s, p, p.Lock != "")), nil
 	})

@@ -178,7 +178,7 @@ func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state str
 	if view.Needs("autostart") {
 		need |= collect.NeedHA
 	}
-	inv, err := s.Inventory(need)
+	inv, err := collect.ReadInventory(s, need)
 	if err != nil {
 		return nil, err
 	}
@@ -300,11 +300,11 @@ func matchingGuests(s *collect.Session, inv *collect.Inventory, in guestsIn) ([]
 			}
 		}
 		if in.Text == "" {
-			s.OfflineNodes(c, at.Node)
+			collect.MissOfflineNodes(s, c, at.Node)
 			continue
 		}
 		for name := range selected {
-			s.OfflineNodes(c, name)
+			collect.MissOfflineNodes(s, c, name)
 		}
 	}
 	if len(places) == 0 && in.Text != "" && node == nil {

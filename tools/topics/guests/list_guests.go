@@ -68,7 +68,7 @@ func (l *GuestList) everydayTable() show.Table {
 
 // selectRows applies the view of lxc or vms, and keeps the rows for their screen.
 func (l *GuestList) selectRows(s *collect.Session, view *column.View, rows []model.Guest, bySubject map[string]*collect.Place) []model.Guest {
-	known := guestaddresses.Open(s, s.Last())
+	known := guestaddresses.Open(s, collect.LastInventory(s))
 	places := show.Each(rows, func(g model.Guest) *collect.Place { return bySubject[g.Subject()] })
 	if view.Needs("address") || !view.HasColumns() { // the usual JSON has addresses too
 		known.ReadFromNodes(places)
@@ -173,7 +173,7 @@ var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 		var rows []model.Guest
 		places := map[string]*collect.Place{}
 		for _, c := range clusters {
-			s.OfflineNodes(c, at.Node)
+			collect.MissOfflineNodes(s, c, at.Node)
 			rows = append(rows, show.Only(model.Guests(c.View(inv), !toolkit.InBrief(s) || in.By != ""), in.chooses)...)
 			for _, p := range inv.Places(c) {
 				places[p.Subject()] = p

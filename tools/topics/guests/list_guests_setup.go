@@ -16,7 +16,7 @@ import (
 func (l *GuestList) addSetup(s *collect.Session, places map[string]*collect.Place) {
 	observe := s.Detailed || slices.Contains(s.Fields, "addresses")
 	guests := show.Each(l.Items, func(g model.Guest) *collect.Place { return places[g.Subject()] })
-	known := guestaddresses.Open(s, s.Last())
+	known := guestaddresses.Open(s, collect.LastInventory(s))
 	if observe {
 		known.ReadFromNodes(guests)
 		known.AskUnknownVMs(guests)

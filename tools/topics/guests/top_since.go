@@ -40,7 +40,7 @@ func topSince(s *collect.Session, in guestsIn, since, until string) (*Guests, *B
 	if err != nil {
 		return nil, nil, err
 	}
-	inv, err := s.Inventory(collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s, collect.NeedConfigs)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -49,7 +49,7 @@ func topSince(s *collect.Session, in guestsIn, since, until string) (*Guests, *B
 		return nil, nil, err
 	}
 	busy := &BusyGuests{FromAt: show.At(period.From), ToAt: show.At(period.To), Guests: []BusyGuest{}}
-	loads := s.GuestLoads(places, period)
+	loads := collect.ReadGuestLoads(s, places, period)
 	compared := in.comparison(s)
 	for i, load := range loads {
 		if g, ok := busyGuest(places[i], load, in.By); ok {

@@ -12,7 +12,7 @@ func topOfDockerHost(s *collect.Session, in guestsIn, noGuest error) (*Guests, e
 	if in.Text == "" {
 		return nil, noGuest
 	}
-	hosts, _, err := s.DockerPlaces("", in.Text)
+	hosts, _, err := collect.FindDockerPlaces(s, "", in.Text)
 	if err != nil {
 		return nil, noGuest
 	}
@@ -37,7 +37,7 @@ func (l *Guests) setInside(machine string, report workloads.Report, limit int) {
 // lookInside adds the services and containers of the running guest that top was asked about. The
 // guest's own figures stand without them.
 func (l *Guests) lookInside(s *collect.Session, in guestsIn) {
-	inv := s.Last()
+	inv := collect.LastInventory(s)
 	if _, err := inv.Node(in.Text); err == nil || in.Text == "" || len(l.Items) == 0 {
 		return
 	}

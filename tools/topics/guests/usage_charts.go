@@ -22,7 +22,7 @@ func UsageChartsOf(s *collect.Session, result *scan.Result) (charts []model.Usag
 			return cmp.Compare(model.ValueOr(b.UsedRatio, 0), model.ValueOr(a.UsedRatio, 0))
 		})
 		for _, r := range storages {
-			trends, _ := s.StorageTrends(collect.Site{Cluster: c.Of, Node: r.Node}) // the scan has reported any error
+			trends, _ := collect.ReadStorageTrends(s, collect.Site{Cluster: c.Of, Node: r.Node}) // the scan has reported any error
 			trend := trends[r.Config.ID]
 			chart := model.UsageChart{Title: judge.Who(r.Subject(), nil), Period: period, Lines: []model.ChartLine{{Label: "Used", Points: trend.Chart}}}
 			if forecast := trend.Forecast(r); forecast != nil {
@@ -33,7 +33,7 @@ func UsageChartsOf(s *collect.Session, result *scan.Result) (charts []model.Usag
 		charts = append(charts, collect.Each(c.Of.Nodes(), func(node string) model.UsageChart {
 			chart := model.UsageChart{Title: "Node " + node, Period: period}
 			if _, err := c.Of.At(node); err == nil {
-				s.Note(node, s.NodeHistory(collect.Site{Cluster: c.Of, Node: node}, func(h parse.RRDHistory) { chart.Lines = model.NodeChartLines(h, s.Judged) }))
+				s.Note(node, collect.ReadNodeHistory(s, collect.Site{Cluster: c.Of, Node: node}, func(h parse.RRDHistory) { chart.Lines = model.NodeChartLines(h, s.Judged) }))
 			}
 			return chart
 		})...)

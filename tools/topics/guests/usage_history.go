@@ -57,7 +57,7 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 		if err != nil {
 			return nil, err
 		}
-		inv, err := s.Inventory(collect.NeedConfigs | collect.NeedCluster)
+		inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedCluster)
 		var subject usageSubject
 		if err == nil {
 			subject, err = resolveUsageSubject(inv, string(in.Subject))
@@ -71,11 +71,11 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 		case subject.guest != nil:
 			g := subject.guest
 			out.Guest = show.Guest(g.Type, g.VMID, g.Name)
-			period.NotBefore = s.CreatedAt(g)
+			period.NotBefore = collect.ReadCreationTime(s, g)
 			if period.NotBefore > period.From {
 				out.CreatedAt = show.At(period.NotBefore)
 			}
-			err = s.GuestHistory(g, func(h parse.RRDHistory) {
+			err = collect.ReadGuestHistory(s, g, func(h parse.RRDHistory) {
 				part := usagePartOf(g.Subject(), h, model.GuestMetrics, period)
 				if model.HidesDiskTraffic(g.Config) {
 					part.rows = slices.DeleteFunc(part.rows, func(m model.MetricUsage) bool {
@@ -144,7 +144,7 @@ func (h *UsageHistory) fill(parts []usagePart) {
 }
 
 func usageOverview(s *collect.Session, inv *collect.Inventory, period model.Period) []usagePart {
-	sites, _ := s.SitesOf(inv, "") // only a node name can be wrong
+	sites, _ := collect.ChooseSites(s, inv, "") // only a node name can be wrong
 	var storages []usagePart
 	var nodes [][]usagePart
 	collect.Together(
@@ -162,7 +162,7 @@ func usageOverview(s *collect.Session, inv *collect.Inventory, period model.Peri
 
 func nodeUsage(s *collect.Session, inv *collect.Inventory, at collect.Site, metrics []model.Metric, period model.Period) (parts []usagePart, err error) {
 	subject := model.Subject(inv.Label(at.Cluster), "node", at.Node)
-	err = s.NodeHistory(at, func(h parse.RRDHistory) { parts = append(parts, usagePartOf(subject, h, metrics, period)) })
+	err = collect.ReadNodeHistory(s, at, func(h parse.RRDHistory) { parts = append(parts, usagePartOf(subject, h, metrics, period)) })
 	return parts, err
 }
 
@@ -192,7 +192,7 @@ func storageUsageOn(s *collect.Session, inv *collect.Inventory, at collect.Site,
 	if len(rows) == 0 {
 		return nil
 	}
-	err := s.StorageHistories(at, func(histories map[string]parse.StorageHistory) {
+	err := collect.ReadStorageHistories(s, at, func(histories map[string]parse.StorageHistory) {
 		for _, r := range rows {
 			history := histories[r.Config.ID]
 			if history.Err != nil {
@@ -205,7 +205,7 @@ func storageUsageOn(s *collect.Session, inv *collect.Inventory, at collect.Site,
 				part.finding = toolkit.JudgeOf(s).StorageFilling(r, forecast)
 			}
 			if withSpace {
-				users, err := s.SpaceUsers(at.Cluster, r)
+				users, err := collect.ReadSpaceUsers(s, at.Cluster, r)
 				if err != nil {
 					s.Miss(r.Node, collect.Wrapf(err, "storage %s", show.ID(r.Storage)))
 				}

@@ -97,7 +97,7 @@ func notListed(s *collect.Session, match locate.Match) error {
 }
 
 func imageVersions(s *collect.Session, inv *collect.Inventory, m *locate.Machine) map[string]string {
-	for _, p := range s.AllDockerPlaces(inv) {
+	for _, p := range collect.AllDockerPlaces(s, inv) {
 		if p.Place.Subject("") == m.Subject {
 			return imagecheck.Versions(s, p)
 		}
@@ -132,7 +132,7 @@ func checkNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 			}
 			nodes := show.Only(c.Nodes(), func(node string) bool { return model.OnNode(storage, node) })
 			result := scan.ExamineNodes(s, toolkit.JudgeOf(s), inv, c, nodes, codes...)
-			result.Clusters[i].Backups = toolkit.JudgeOf(s).Backups(s.Isolated().Backups(inv, c, false))
+			result.Clusters[i].Backups = toolkit.JudgeOf(s).Backups(collect.ReadBackups(s.Isolated(), inv, c, false))
 			all.Clusters, all.Findings = append(all.Clusters, result.Clusters[i]), append(all.Findings, result.Findings...)
 			all.Guests, all.Record.Checks = result.Guests, append(all.Record.Checks, result.Record.Checks...)
 		}
@@ -150,7 +150,7 @@ func probeNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 	if match.Machine != nil {
 		source.Enter(match.Machine.Subject)
 	}
-	if !s.Probing() {
+	if !collect.AreProbesOn(s) {
 		return source.Directory.Hosts(), nil
 	}
 	choose := func(plan *sitecheck.Plan) []*uptime.Site {

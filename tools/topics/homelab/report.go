@@ -132,7 +132,7 @@ func temperaturesOf(c *scan.Cluster) []judge.Temperature {
 func addBackupServers(s *collect.Session, result *scan.Result, r *judge.Report) {
 	r.BackupServers = result.BackupServers()
 	quiet, hosts := s.Isolated(), lookup.HostChoice{Inv: result.Inv, Servers: s.BackupServers} // the scan has recorded the gaps
-	for _, facts := range lookup.FromBackupServers(quiet, hosts, (*collect.Session).BackupServerUpdates) {
+	for _, facts := range lookup.FromBackupServers(quiet, hosts, collect.ReadBackupServerUpdates) {
 		row, _ := toolkit.JudgeOf(s).NodeUpdatesOf(facts)
 		r.Updates = append(r.Updates, row)
 	}

@@ -71,8 +71,8 @@ func Guests(s *collect.Session, inv *collect.Inventory, guest collect.Text, node
 		if err := RequireOnNode(p, at); err != nil {
 			return nil, err
 		}
-		s.OldFiles(p.In)
-		if _, err := s.ConfigOf(p); err != nil {
+		collect.MissOldFiles(s, p.In)
+		if _, err := collect.ReadConfig(s, p); err != nil {
 			return nil, err
 		}
 		return []*collect.Place{p}, nil
@@ -80,7 +80,7 @@ func Guests(s *collect.Session, inv *collect.Inventory, guest collect.Text, node
 	at, clusters, err := inv.Narrow(node)
 	var places []*collect.Place
 	for _, c := range clusters {
-		places = append(places, s.PlacesOf(inv, c)...)
+		places = append(places, collect.PlacesOf(s, inv, c)...)
 	}
 	return slices.DeleteFunc(places, func(p *collect.Place) bool { return !at.Wants(p.Node) }), err
 }

@@ -51,10 +51,10 @@ type HostChoice struct {
 func ChooseHosts(s *collect.Session, need collect.Need, name string) (HostChoice, error) {
 	isNode := slices.ContainsFunc(s.Nodes, func(e *collect.Entry) bool { return e.IsNamed(name) })
 	if e := BackupServerNamed(s, name); e != nil && !isNode {
-		_, _ = s.Isolated().InventoryIfAny(0) // only accepted findings need it
+		_, _ = collect.ReadInventoryIfAny(s.Isolated(), 0) // only accepted findings need it
 		return HostChoice{Inv: &collect.Inventory{}, Servers: []*collect.Entry{e}}, nil
 	}
-	inv, err := s.InventoryIfAny(need)
+	inv, err := collect.ReadInventoryIfAny(s, need)
 	choice := HostChoice{Inv: inv, Node: name}
 	if err == nil && (name == "" || len(s.Nodes) == 0) {
 		choice.Servers, err = ChooseBackupServers(s, name)

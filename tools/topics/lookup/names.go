@@ -88,7 +88,7 @@ func RequireName(kind, name string, names []string) error {
 func FindNamed(s *collect.Session, name collect.Text) (*collect.Inventory, locate.Match, error) {
 	s.Whole = true
 	quiet := s.Isolated()
-	inv, invErr := quiet.InventoryIfAny(scan.Needs)
+	inv, invErr := collect.ReadInventoryIfAny(quiet, scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
 		return nil, locate.Match{}, invErr
 	}
@@ -97,7 +97,7 @@ func FindNamed(s *collect.Session, name collect.Text) (*collect.Inventory, locat
 		err = cmp.Or(invErr, err)
 	}
 	if m := match.Machine; m != nil && m.Guest != nil {
-		s.MissStateOf(m.Guest)
+		collect.MissStateOf(s, m.Guest)
 	}
 	return cmp.Or(inv, &collect.Inventory{}), match, err
 }

@@ -67,13 +67,13 @@ var ClusterHealthTool = toolkit.Define("cluster_health", "Show cluster health",
 	toolkit.Policy[toolkit.Common, *ClusterHealthList]{MaxBytes: toolkit.MaxConcise, FirstToGo: "Findings:10 Clusters.Nodes:3"},
 	func(s *collect.Session, _ toolkit.Common) (*ClusterHealthList, error) {
 		s.Ahead("mounts") // the look before stamps
-		inv, err := s.Inventory(collect.NeedHA | collect.NeedCluster)
+		inv, err := collect.ReadInventory(s, collect.NeedHA|collect.NeedCluster)
 		if err != nil {
 			return nil, err
 		}
 		views := collect.Each(inv.Clusters, func(c *collect.Cluster) model.ClusterFacts {
-			s.OfflineNodes(c, "")
-			return s.HealthView(inv, c)
+			collect.MissOfflineNodes(s, c, "")
+			return collect.ReadClusterHealth(s, inv, c)
 		})
 		out, findings := &ClusterHealthList{Clusters: []judge.ClusterHealth{}}, []*judge.Finding{}
 		links := scan.CorosyncLinks(s, toolkit.JudgeOf(s), inv)

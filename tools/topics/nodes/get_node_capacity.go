@@ -114,7 +114,7 @@ var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacit
 		FirstToGo: "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
 	},
 	toolkit.With(toolkit.Inventory(collect.NeedHA|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
-		sites, err := s.SitesOf(inv, in.Node)
+		sites, err := collect.ChooseSites(s, inv, in.Node)
 		if err != nil {
 			return nil, err
 		}
@@ -125,7 +125,7 @@ var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacit
 			var capacity judge.Capacity
 			var h hardware
 			collect.Together(
-				func() { capacity = judge.NodeCapacity(s.NodeView(inv, at), toolkit.JudgeOf(s)) },
+				func() { capacity = judge.NodeCapacity(collect.ReadNode(s, inv, at), toolkit.JudgeOf(s)) },
 				func() { h = hardwareOf(s, at) },
 			)
 			h.addTo(&capacity)
@@ -143,7 +143,7 @@ var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacit
 
 // unreportedGuestsOf says where the running guests cannot be summed.
 func unreportedGuestsOf(s *collect.Session, at collect.Site) {
-	s.Unmeasured(at, "the resources assigned to its guests are unknown or stale")
+	collect.MissUnmeasured(s, at, "the resources assigned to its guests are unknown or stale")
 	_, told := at.Cluster.State.RRD.Nodes[at.Node]
 	if g := at.Cluster.Stateless(at.Node, false); told && len(g) > 0 && !model.Offline(at.Cluster.State, at.Node) {
 		s.Miss(at.Node, collect.Errorf(show.Internal, "pvestatd on %s does not report %s (%d in total), so the resources "+

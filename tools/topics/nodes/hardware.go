@@ -26,9 +26,9 @@ func hardwareOf(s *collect.Session, at collect.Site) (h hardware) {
 	var mounts []parse.Mount
 	var df []parse.NodeFilesystem
 	collect.Together(
-		func() { mounts = s.Mounts(at.Cluster, at.Node) },
+		func() { mounts = collect.ReadMounts(s, at.Cluster, at.Node) },
 		func() { df = collect.Tell(s, e, "node-df", parse.DF).Value },
-		func() { h.sensors = s.Sensors(e) },
+		func() { h.sensors = collect.ReadSensors(s, e) },
 	)
 	if len(mounts)+len(df) > 0 {
 		h.filesystems = model.Filesystems(mounts, df, at.Cluster.State.RRD, at.Node)

@@ -48,7 +48,7 @@ var InspectMachineTool = toolkit.Define("inspect_machine", "Show a machine's net
 		Trim:      fewerGuests,
 	},
 	func(s *collect.Session, in inspectMachineIn) (*facts.Result, error) {
-		inv, err := s.Inventory(inspect.Needs(in.Topic))
+		inv, err := collect.ReadInventory(s, inspect.Needs(in.Topic))
 		if err != nil {
 			return nil, err
 		}
@@ -147,7 +147,7 @@ func inspectionTargets(s *collect.Session, inv *collect.Inventory, name collect.
 	}
 	target, err := lookup.MachineNamed(inv, name)
 	if err == nil && target.Guest != nil {
-		_, err = s.ConfigOf(target.Guest)
+		_, err = collect.ReadConfig(s, target.Guest)
 	}
 	return []inspect.Target{target}, err
 }

@@ -150,12 +150,12 @@ var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 		var rows []model.Node
 		var memory []*float64
 		for _, c := range inv.Clusters {
-			s.OfflineNodes(c, "")
-			s.OtherNumbers(c)
+			collect.MissOfflineNodes(s, c, "")
+			collect.ReadOtherNumbers(s, c)
 			more := model.Nodes(c.View(inv))
 			shares := make([]*float64, len(more))
 			collect.Parallel(more, func(i int, n model.Node) {
-				s.Unmeasured(collect.Site{Cluster: c, Node: n.Node}, "its usage is unknown or stale")
+				collect.MissUnmeasured(s, collect.Site{Cluster: c, Node: n.Node}, "its usage is unknown or stale")
 				collect.Together(
 					func() { more[i].SSHDestination, more[i].PVEVersion = c.Destination(n.Node), versionOf(s, c, n.Node) },
 					func() { shares[i] = judgedMemory(s, out.view, inv, c, n.Node) },
@@ -181,7 +181,7 @@ var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 
 // versionOf reads a node's PVE version.
 func versionOf(s *collect.Session, c *collect.Cluster, node string) string {
-	e, _ := s.EntryOf(c, node)
+	e, _ := collect.EntryOf(s, c, node)
 	if e == nil {
 		return ""
 	}

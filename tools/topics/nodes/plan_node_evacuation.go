@@ -31,7 +31,7 @@ var PlanNodeEvacuationTool = toolkit.Define("plan_node_evacuation", "Plan a node
 		if !in.Migrate {
 			need |= collect.NeedLive
 		}
-		inv, err := s.Inventory(need)
+		inv, err := collect.ReadInventory(s, need)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +67,7 @@ func evacuationPlanOf(s *collect.Session, inv *collect.Inventory, at collect.Sit
 
 // EvacViewOf reads what a plan is made from: what a reboot rests on, and every node.
 func EvacViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) (v model.EvacView) {
-	s.OfflineNodes(at.Cluster, "")
+	collect.MissOfflineNodes(s, at.Cluster, "")
 	var sites map[string]model.EvacSite
 	collect.Together(
 		func() { v = rebootViewOf(s, inv, at) },
@@ -85,7 +85,7 @@ func rebootViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) m
 	v := model.EvacView{Cluster: at.Cluster.View(inv), Node: at.Node, Configs: at.Cluster.Cluster, Now: s.Judged}
 	collect.Together(
 		func() {
-			node, ceph := s.Ceph(at.Cluster)
+			node, ceph := collect.ReadCeph(s, at.Cluster)
 			v.Ceph, v.CephNotRead = ceph.Value, ceph.Why
 			if e, err := at.Cluster.At(node); ceph.Ok && err == nil {
 				collect.Together(
@@ -94,11 +94,11 @@ func rebootViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) m
 				)
 			}
 		},
-		func() { v.Corosync, v.Quorum = s.QuorumOf(at.Cluster) },
+		func() { v.Corosync, v.Quorum = collect.ReadQuorum(s, at.Cluster) },
 		func() {
-			e, why := s.EntryOf(at.Cluster, at.Node)
+			e, why := collect.EntryOf(s, at.Cluster, at.Node)
 			if v.TasksNotRead = why; e != nil {
-				tasks := s.Tasks(e)
+				tasks := collect.ReadTasks(s, e)
 				v.Tasks, v.TasksNotRead = tasks.Value.Tasks, tasks.Why
 			}
 		},
@@ -112,8 +112,8 @@ func rebootViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) m
 // evacSiteOf reads what a node tells as a target, and of replicas.
 func evacSiteOf(s *collect.Session, c *collect.Cluster, node string) (site model.EvacSite) {
 	// To ask the node itself for its guests' states would start Perl.
-	site.StateAge = s.Unmeasured(collect.Site{Cluster: c, Node: node}, "")
-	e, why := s.EntryOf(c, node)
+	site.StateAge = collect.MissUnmeasured(s, collect.Site{Cluster: c, Node: node}, "")
+	e, why := collect.EntryOf(s, c, node)
 	if e == nil || c.Lone {
 		site.NotAsked = why
 		return site
@@ -128,8 +128,8 @@ func evacSiteOf(s *collect.Session, c *collect.Cluster, node string) (site model
 		func() { site.Proc = collect.Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
 		// Not to know the version takes nothing from the answer.
 		func() { site.Version = collect.Told(s, e, "node-packages", parse.ParsePackages, s.Note).Value.PVE },
-		func() { site.Mounts = s.Mounts(c, node) },
-		func() { site.Replication = s.Replication(c, e) },
+		func() { site.Mounts = collect.ReadMounts(s, c, node) },
+		func() { site.Replication = collect.ReadReplication(s, c, e) },
 	)
 	return site
 }

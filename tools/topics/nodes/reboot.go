@@ -64,7 +64,7 @@ func bootRisksOf(s *collect.Session, inv *collect.Inventory, at collect.Site) []
 	collect.Together(
 		func() { host = scan.BootRisks(s, j, inv, at) },
 		func() {
-			filesystems = j.BootFilesystems(inv.Label(at.Cluster), at.Node, s.HostStorage(e, model.ComponentFilesystem))
+			filesystems = j.BootFilesystems(inv.Label(at.Cluster), at.Node, collect.ReadHostStorage(s, e, model.ComponentFilesystem))
 		},
 	)
 	return judge.Findings(append(host, filesystems...)...)

@@ -147,7 +147,7 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 		return r, err
 	}
 	if s.Profile.Become == string(allowlist.ViaGate) {
-		if v, err := s.GateOf(e); err == nil {
+		if v, err := collect.ReadGate(s, e); err == nil {
 			r.allow = append(r.allow, v.Allow)
 			if !v.IsCurrent() {
 				s.Miss("", collect.GateOutdated(e.Name()))
@@ -155,7 +155,7 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 		}
 	}
 	if e.Role == allowlist.PVE {
-		members, err := s.Meet(s.Ctx, e)
+		members, err := collect.Meet(s.Ctx, s, e)
 		if err != nil {
 			err = r.lacks(err, show.PermissionDenied)
 			return r, err
@@ -194,7 +194,7 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 // dockerReach tries a daemon that runs. Where none does, only root is known to be
 // let in.
 func dockerReach(s *collect.Session, e *collect.Entry, r *reach) error {
-	seen, err := s.Runtimes(collect.MachineAt(e, nil))
+	seen, err := collect.ReadRuntimes(s, collect.MachineAt(e, nil))
 	if err != nil {
 		return err
 	}

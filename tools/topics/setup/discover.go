@@ -86,7 +86,7 @@ func Discover(ctx context.Context, destinations []string, peers func(seed, host 
 		defer more.Close()
 		s, inv = more, wider
 	}
-	out := &Discovery{Networks: show.Texts(s.OwnNetworks())}
+	out := &Discovery{Networks: show.Texts(collect.ReadOwnNetworks(s))}
 	strangers := map[string]bool{} // names that led to another cluster
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
@@ -165,7 +165,7 @@ func inventoryWith(ctx context.Context, nodes []string, open func([]string) (*co
 		return nil, nil, err
 	}
 	s.Tool = "init"
-	inv, err := s.Inventory(collect.NeedCluster)
+	inv, err := collect.ReadInventory(s, collect.NeedCluster)
 	if err != nil {
 		s.Close()
 		e := *collect.AsError(err)

@@ -87,7 +87,7 @@ func unreachedMember(s *collect.Session, c *collect.Cluster, node string, guesse
 // firstAnswering returns the best guess that leads to a member, so that the fastest does not win. It is "" if none does.
 func firstAnswering(s *collect.Session, c *collect.Cluster, node string, guesses []string) string {
 	for _, destination := range guesses {
-		if e := entryOf(s, destination); e != nil && c.NodeName(destination) == node && s.AwaitNode(e) == nil && e.Node() == node {
+		if e := entryOf(s, destination); e != nil && c.NodeName(destination) == node && collect.AwaitNode(s, e) == nil && e.Node() == node {
 			return destination
 		}
 	}
@@ -116,7 +116,7 @@ func attemptsAt(s *collect.Session, destinations []string, isOnline bool) (attem
 			a.target = host.Target
 		}
 		if e := entryOf(s, destination); e != nil && isOnline {
-			if err := s.AwaitNode(e); err != nil {
+			if err := collect.AwaitNode(s, e); err != nil {
 				a.err = collect.AsError(err)
 			}
 		}

@@ -37,13 +37,13 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 	if err != nil {
 		return Reportable{}, err
 	}
-	places, inv, err := s.DockerPlaces("", "")
+	places, inv, err := collect.FindDockerPlaces(s, "", "")
 	if err != nil {
 		return Reportable{}, err
 	}
 	var found Reportable
 	for _, e := range inv.Unplaced {
-		found.addUnreached(e.Dest, s.AwaitNode(e))
+		found.addUnreached(e.Dest, collect.AwaitNode(s, e))
 	}
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
@@ -63,7 +63,7 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 		}
 		found.Undeclared = book.Undeclared(show.Each(networks, netip.Prefix.Addr)...)
 	}
-	answers := collect.Answers(s.AskDocker(places))
+	answers := collect.Answers(collect.ReadContainers(s, places))
 	for _, a := range answers {
 		found.Containers += len(a.Containers)
 		for name := range model.Projects(a.Containers) {

@@ -31,7 +31,7 @@ func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string
 	if !mayConnectToVMs(s) {
 		return nil, nil
 	}
-	inv, err := s.Inventory(collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, collect.NeedContainers)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func VerifyVM(ctx context.Context, backend *collect.Backend, vm profiles.VM) (Fo
 	if !mayConnectToVMs(s) {
 		return FoundVM{}, collect.Errorf(show.Config, "the profile does not allow reading inside guests").WithHint(`set allow = "guests" in the profile`)
 	}
-	inv, err := s.Inventory(collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, collect.NeedContainers)
 	if err != nil {
 		return FoundVM{}, err
 	}

@@ -41,7 +41,7 @@ func DiscoverWatchable(ctx context.Context, backend *collect.Backend) (Watchable
 		return Watchable{}, err
 	}
 	defer s.Close()
-	inv, err := s.Inventory(scan.Needs)
+	inv, err := collect.ReadInventory(s, scan.Needs)
 	if err != nil {
 		return Watchable{}, err
 	}

@@ -259,7 +259,7 @@ func lockOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *transp
 		c.Add("gate", model.OK, "none: the allowlist is enforced by the client only", "")
 		return
 	}
-	v, err := s.GateOf(e)
+	v, err := collect.ReadGate(s, e)
 	if err != nil {
 		c.Add("gate", model.Warn, "commands are restricted, but the gate's version cannot be read", collect.AsError(err).Message)
 		return
@@ -290,7 +290,7 @@ func (d *Doctor) checkAttach(s *collect.Session) {
 	if !toolkit.AllowsGuests(s) || !slices.ContainsFunc(d.Nodes, func(c model.Checkup) bool { return c.Level == "sudo" }) {
 		return
 	}
-	inv, err := s.Inventory(collect.NeedLive)
+	inv, err := collect.ReadInventory(s, collect.NeedLive)
 	if err != nil {
 		return // which the hosts' own steps explain
 	}

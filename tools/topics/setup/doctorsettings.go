@@ -41,7 +41,7 @@ func (d *Doctor) checkPauses(f *collect.Fleet) {
 
 // checkHistory reports a history that does not keep the stacks that calls have seen.
 func (d *Doctor) checkHistory(s *collect.Session) {
-	if err := s.CheckStackHistory(); err != nil {
+	if err := collect.CheckStackHistory(s); err != nil {
 		d.AddSetting(model.Step{
 			Name:    "history",
 			Status:  model.Warn,
@@ -102,7 +102,7 @@ func (d *Doctor) addUnchecked(setting string, err error) {
 
 // checkMembers reports the cluster members that the profile lacks.
 func (d *Doctor) checkMembers(s *collect.Session) {
-	inv, err := s.InventoryIfAny(0)
+	inv, err := collect.ReadInventoryIfAny(s, 0)
 	if err != nil {
 		return // each node has its own error
 	}

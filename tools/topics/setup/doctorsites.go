@@ -36,11 +36,11 @@ func (d *Doctor) listTargets(s *collect.Session) {
 	if !s.Profile.Probe && len(s.Profile.Devices) > 0 {
 		d.AddSetting(model.Step{Name: "devices", Status: model.Warn, Message: "they are not watched, because probing is off", Hint: "pvelens init --probe"})
 	}
-	if !s.Probing() && len(s.Profile.Sites) == 0 {
+	if !collect.AreProbesOn(s) && len(s.Profile.Sites) == 0 {
 		return
 	}
 	s.Whole = true
-	inv, err := s.Inventory(scan.Needs)
+	inv, err := collect.ReadInventory(s, scan.Needs)
 	if err != nil && len(s.Nodes) > 0 {
 		d.addUnchecked("sites", err)
 		return
@@ -52,7 +52,7 @@ func (d *Doctor) listTargets(s *collect.Session) {
 			d.AddSetting(model.Step{Name: "sites", Status: model.Warn, Message: u.Host + " does not name exactly one machine", Hint: "give the guest's VMID, name or address"})
 		}
 	}
-	if !s.Probing() {
+	if !collect.AreProbesOn(s) {
 		return
 	}
 	for _, h := range sites.Survey(s.Isolated(), inv, hosts, nil) {

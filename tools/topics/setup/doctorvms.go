@@ -48,7 +48,7 @@ func (d *Doctor) checkVMs(s *collect.Session) {
 		}
 		return
 	}
-	inv, err := s.Inventory(collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, collect.NeedContainers)
 	if err != nil {
 		if len(s.Profile.VMs) > 0 {
 			d.addUnchecked("vms", err)

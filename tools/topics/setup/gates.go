@@ -29,7 +29,7 @@ func InstalledGates(ctx context.Context, env *collect.Env, profile string) ([]In
 	s.Tool = "allowlist diff"
 	gatedVMs := slices.DeleteFunc(vmLogins(s), func(e *collect.Entry) bool { return e.VM.Become != string(allowlist.ViaGate) })
 	return collect.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers, gatedVMs), func(e *collect.Entry) InstalledGate {
-		gate, err := s.GateOf(e)
+		gate, err := collect.ReadGate(s, e)
 		return InstalledGate{Host: e.Dest, SHA256: gate.SHA256, Commands: gate.Forms, Err: err}
 	}), nil
 }

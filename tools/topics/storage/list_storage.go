@@ -247,7 +247,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 // offlineStorages says that a part is unknown because nodes are not seen.
 func offlineStoragesOf(s *collect.Session, c *collect.Cluster, wanted func(node string) bool) {
 	if !model.Quorate(c.State) {
-		s.OfflineNodes(c, "")
+		collect.MissOfflineNodes(s, c, "")
 		return
 	}
 	for _, n := range c.Nodes() {
@@ -263,5 +263,5 @@ var Space = []string{model.ComponentThin, model.ComponentFilesystem}
 
 // ViewOf reads what the checks of a cluster's storages need.
 func ViewOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, wanted func(node string) bool, kinds ...string) judge.StorageView {
-	return judge.StorageView(s.StorageView(inv, c, wanted, kinds...))
+	return judge.StorageView(collect.ReadStorages(s, inv, c, wanted, kinds...))
 }

@@ -62,7 +62,7 @@ func filesOf(s *collect.Session, c *collect.Cluster, r model.Storage, q FileQuer
 	if !q.mayRead(*r.Config) {
 		return notListed("listing it could wake a disk")
 	}
-	found, err := s.TemplateFiles(c, r.Node, *r.Config, q.requested)
+	found, err := collect.ReadTemplateFiles(s, c, r.Node, *r.Config, q.requested)
 	if err != nil {
 		if q.requested {
 			s.Miss(r.Node, collect.Wrapf(err, "the files of storage %s", show.ID(r.Storage)))

@@ -138,7 +138,7 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 		}
 		all := in.Kind == ""
 		rows := slices.Concat(collect.Each(clusters, func(c *collect.Cluster) (rows []judge.StorageComponent) {
-			s.OfflineNodes(c, in.Node)
+			collect.MissOfflineNodes(s, c, in.Node)
 			v := ViewOf(s, inv, c, at.Wants, show.Either(all, allComponents, []string{in.Kind})...)
 			// A pool that was not imported is in no list of pools, and a share in none of filesystems.
 			rows = show.Only(toolkit.JudgeOf(s).TroubledStorages(v), func(r judge.StorageComponent) bool { return all || r.Kind == in.Kind })
@@ -152,7 +152,7 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 		rows = append(rows, slices.Concat(lookup.FromBackupServers(s, hosts, func(s *collect.Session, e *collect.Entry) []judge.StorageComponent {
 			rows := BackupServerComponents(s, e, in.Kind)
 			if all || in.Kind == model.ComponentStorage {
-				rows = append(rows, toolkit.JudgeOf(s).UnavailableDatastores(s.DatastoreMounts(e))...)
+				rows = append(rows, toolkit.JudgeOf(s).UnavailableDatastores(collect.ReadDatastoreMounts(s, e))...)
 			}
 			return rows
 		})...)...)
@@ -186,7 +186,7 @@ var allComponents = []string{model.ComponentZPool, model.ComponentThin, model.Co
 
 // cephOf judges the cluster's own Ceph, where it has one.
 func cephOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) []judge.StorageComponent {
-	node, h := s.CephWithOSDs(c)
+	node, h := collect.ReadCephWithOSDs(s, c)
 	switch {
 	case h.Ok:
 		return []judge.StorageComponent{toolkit.JudgeOf(s).Ceph(inv.Label(c), node, *h.Value)}
@@ -202,11 +202,11 @@ func BackupServerComponents(s *collect.Session, e *collect.Entry, kind string) [
 	if len(kinds) == 0 {
 		return nil
 	}
-	sites := map[string]model.StorageSite{model.HostName(e.Dest): s.HostStorage(e, kinds...)}
+	sites := map[string]model.StorageSite{model.HostName(e.Dest): collect.ReadHostStorage(s, e, kinds...)}
 	rows := toolkit.JudgeOf(s).StorageComponents(judge.StorageView{Now: s.Judged, Sites: sites})
 	for i, row := range rows {
 		if row.Kind == model.ComponentDisk || row.BlamesDisk() {
-			rows[i].AddSerials(s.DiskSerials(e))
+			rows[i].AddSerials(collect.ReadDiskSerials(s, e))
 		}
 	}
 	return rows
@@ -225,7 +225,7 @@ func AddSerials(s *collect.Session, c *collect.Cluster, rows []judge.StorageComp
 		if err != nil {
 			return nil
 		}
-		return s.DiskSerials(e)
+		return collect.ReadDiskSerials(s, e)
 	})
 	for i, r := range rows {
 		rows[i].AddSerials(serials[r.Node])

@@ -140,7 +140,7 @@ func updatesPage(s, forGuests *collect.Session, nodes []model.NodeUpdates, guest
 }
 
 func updatesOfHosts(s *collect.Session, hosts lookup.HostChoice) ([]model.NodeUpdates, []judge.Finding, error) {
-	sites, err := s.SitesOf(hosts.Inv, hosts.Node)
+	sites, err := collect.ChooseSites(s, hosts.Inv, hosts.Node)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -155,7 +155,7 @@ func updatesOfHosts(s *collect.Session, hosts lookup.HostChoice) ([]model.NodeUp
 		func() {
 			nodes = collect.Each(sites, func(at collect.Site) model.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.Inv, at) })
 		},
-		func() { servers = lookup.FromBackupServers(s, hosts, (*collect.Session).BackupServerUpdates) },
+		func() { servers = lookup.FromBackupServers(s, hosts, collect.ReadBackupServerUpdates) },
 	)
 	for i, v := range append(nodes, servers...) {
 		row, found := toolkit.JudgeOf(s).NodeUpdatesOf(v)

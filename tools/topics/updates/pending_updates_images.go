@@ -21,13 +21,13 @@ func onlyDockerHosts(s *collect.Session, in pendingUpdatesIn) []*collect.DockerP
 		if !slices.ContainsFunc(s.Dockers, func(e *collect.Entry) bool { return e.IsNamed(in.Node) }) {
 			return nil
 		}
-		if inv, err := s.Isolated().Inventory(collect.NeedContainers); err == nil {
+		if inv, err := collect.ReadInventory(s.Isolated(), collect.NeedContainers); err == nil {
 			if _, err := lookup.MachineNamed(inv, collect.Text(in.Node)); err == nil {
 				return nil
 			}
 		}
 	}
-	places, _, _ := s.DockerPlaces("", in.Node) // the caller reports an unknown name
+	places, _, _ := collect.FindDockerPlaces(s, "", in.Node) // the caller reports an unknown name
 	return places
 }
 
@@ -37,7 +37,7 @@ func imagePlaces(s *collect.Session, hosts lookup.HostChoice, guests []*collect.
 		return show.Each(guests, collect.NewDockerPlace)
 	}
 	at, clusters, _ := hosts.Inv.Narrow(hosts.Node) // updatesOfHosts reports an unknown node
-	return show.Only(s.Isolated().AllDockerPlaces(hosts.Inv), func(p *collect.DockerPlace) bool {
+	return show.Only(collect.AllDockerPlaces(s.Isolated(), hosts.Inv), func(p *collect.DockerPlace) bool {
 		if p.Guest == nil {
 			return in.Node == "" || p.Entry.IsNamed(in.Node)
 		}
@@ -68,7 +68,7 @@ func reportFailures(s *collect.Session, gaps []show.Problem) {
 
 // stackIsNoMachine says where the stack or container with a name runs. It returns nil if there is none.
 func stackIsNoMachine(s *collect.Session, name string) error {
-	places, _, _ := s.DockerPlaces("", "") // the caller has an error of its own
+	places, _, _ := collect.FindDockerPlaces(s, "", "") // the caller has an error of its own
 	all := containers.ContainersIn(containers.AskRuntimes(s, places))
 	var machines []string
 	for _, c := range show.Only(all, containers.ContainersNamed(all, name)) {

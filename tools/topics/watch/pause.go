@@ -37,7 +37,7 @@ func PausesInForce(f *collect.Fleet) []history.Pause {
 
 // renamePauses gives the stored pauses their current places, because their readers have no inventory.
 func renamePauses(s *collect.Session) {
-	folder, renames := history.Folder(s.History), s.Last().FormerNames()
+	folder, renames := history.Folder(s.History), collect.LastInventory(s).FormerNames()
 	stored, _ := folder.Pauses(s.Now()) // pause reports a damaged file
 	if !slices.ContainsFunc(stored, func(p history.Pause) bool { return renames.Current(p.Place) != p.Place }) {
 		return

@@ -101,7 +101,7 @@ func (result *checkRun) addRefusals(s *collect.Session, j judge.Judge) {
 	refusals := s.Refusals()
 	for cause, code := range judge.RefusalCodes {
 		if refusal := model.Find(refusals, func(r collect.Refusal) bool { return r.Cause == cause }); refusal == nil {
-			result.upToDate[code] = s.UpToDate(cause)
+			result.upToDate[code] = collect.FindUpToDate(s, cause)
 		}
 	}
 	for _, refusal := range refusals {
@@ -177,7 +177,7 @@ func IsOutage(err error) bool {
 
 // leftNetwork returns a finding if a scan failed because this computer is elsewhere, or nil.
 func leftNetwork(s *collect.Session, j judge.Judge, scanErr error) *judge.Finding {
-	if scanErr == nil || slices.ContainsFunc(s.Nodes, func(e *collect.Entry) bool { return !s.IsDown(e) }) {
+	if scanErr == nil || slices.ContainsFunc(s.Nodes, func(e *collect.Entry) bool { return !collect.IsDown(s, e) }) {
 		return nil
 	}
 	if place, isAway := sitecheck.Away(s); isAway {
@@ -188,7 +188,7 @@ func leftNetwork(s *collect.Session, j judge.Judge, scanErr error) *judge.Findin
 
 // outageFindings reports each node that has no critical finding yet, when no cluster could be read.
 func outageFindings(s *collect.Session, j judge.Judge, found []judge.Finding) []judge.Finding {
-	answering := s.WithoutClusterFS()
+	answering := collect.NodesWithoutClusterFS(s)
 	var findings []*judge.Finding
 	for _, e := range s.Nodes {
 		subject := model.HostSubject(e.Dest)

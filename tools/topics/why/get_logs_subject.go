@@ -117,10 +117,10 @@ func guestMention(vmid int) *regexp.Regexp {
 // node's journal, which reports the same obstacles.
 func lastFailedTaskLog(s *collect.Session, m *locate.Machine) (log logtext.Log) {
 	e, err := m.Site.Cluster.At(m.Node)
-	if err != nil || s.LogsAllowed(e, nil) != nil {
+	if err != nil || collect.CheckLogAccess(s, e, nil) != nil {
 		return log
 	}
-	last := model.Find(s.Isolated().Tasks(e).Value.Tasks, func(t parse.Task) bool {
+	last := model.Find(collect.ReadTasks(s.Isolated(), e).Value.Tasks, func(t parse.Task) bool {
 		return model.ValueOr(t.VMID, 0) == m.VMID && !model.IsConsole(t.Type)
 	})
 	if last == nil || last.Class != parse.TaskFailed {
@@ -198,7 +198,7 @@ func readTaskLog(s *collect.Session, upid string) (subjectLogs, error) {
 	if err != nil {
 		return subjectLogs{}, err
 	}
-	inv, err := s.Isolated().Inventory(0)
+	inv, err := collect.ReadInventory(s.Isolated(), 0)
 	if err != nil {
 		return subjectLogs{}, err
 	}

@@ -29,7 +29,7 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 	toolkit.Policy[guestHealthSummaryIn, *judge.GuestHealth]{MaxBytes: toolkit.MaxConcise, Deep: toolkit.Always[guestHealthSummaryIn]},
 	func(s *collect.Session, in guestHealthSummaryIn) (*judge.GuestHealth, error) {
 		s.Whole = true
-		inv, err := s.Isolated().Inventory(scan.Needs) // trouble with other nodes does not concern the guest
+		inv, err := collect.ReadInventory(s.Isolated(), scan.Needs) // trouble with other nodes does not concern the guest
 		if err != nil {
 			return nil, err
 		}
@@ -37,10 +37,10 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 		if err != nil {
 			return nil, err
 		}
-		if _, err := s.ConfigOf(p); err != nil {
+		if _, err := collect.ReadConfig(s, p); err != nil {
 			s.Miss(p.Node, err)
 		}
-		s.MissStateOf(p)
+		collect.MissStateOf(s, p)
 		name := string(in.Guest)
 		if lookup.BackupServerNamed(s, name) == nil {
 			name = p.Subject() // a name would start a search for namesakes in all other guests
@@ -72,7 +72,7 @@ func healthOf(s *collect.Session, inv *collect.Inventory, p *collect.Place) judg
 	if p.Config != nil {
 		v.Snapshots = model.SnapshotRows(*p.Config, s.Judged)
 	}
-	jobs := []func(){func() { v.Look = s.Look(p, true) }}
+	jobs := []func(){func() { v.Look = collect.ReadGuestLook(s, p, true) }}
 	if e, err := c.At(p.Node); err == nil {
 		jobs = append(jobs, nodeJobsOf(s, e, p, &v)...)
 	}
@@ -98,19 +98,21 @@ func nodeJobsOf(s *collect.Session, e *collect.Entry, p *collect.Place, v *judge
 	}
 	if p.Type == "lxc" && hasVolumes(p.Config) {
 		jobs = append(jobs, func() {
-			fs := s.DiskFree(e, p)
+			fs := collect.ReadDiskFree(s, e, p)
 			v.Filesystems, v.FSNotRead = fs.Value, show.If(!fs.Ok, "its mount points were not measured: "+fs.Why)
 		})
 	}
 	if p.Type == "lxc" && !hasVolumes(p.Config) && toolkit.JudgeOf(s).Approaches("GUEST_FS_FULL", model.Ratio(p.DiskUsedBytes, p.DiskTotalBytes)) {
 		// If df fails, pvestatd's figure still stands.
-		jobs = append(jobs, func() { v.Filesystems, _ = s.ContainerFilesystems(e, p) })
+		jobs = append(jobs, func() { v.Filesystems, _ = collect.ReadContainerFilesystems(s, e, p) })
 	}
 	if _, reason := p.Unreadable(); p.Type == "qemu" && reason != "" {
 		v.ContainersNotAsked = reason
 		return jobs
 	}
-	return append(jobs, func() { v.Containers = collect.Answers(s.AskDocker([]*collect.DockerPlace{collect.NewDockerPlace(p)})) })
+	return append(jobs, func() {
+		v.Containers = collect.Answers(collect.ReadContainers(s, []*collect.DockerPlace{collect.NewDockerPlace(p)}))
+	})
 }
 
 // hasVolumes reports whether a container has mount points of its own beside its

@@ -57,7 +57,7 @@ func diagnoseNode(s *collect.Session, name string) (*DiagnosisReport, error) {
 	s.Whole = true
 	var focus scan.Focus
 	quiet := s.Isolated() // trouble with other nodes does not concern this diagnosis
-	inv, err := quiet.Inventory(scan.Needs)
+	inv, err := collect.ReadInventory(quiet, scan.Needs)
 	if err == nil {
 		focus, err = nodeFocus(inv, name)
 	}
@@ -81,7 +81,7 @@ func diagnoseUnlisted(s *collect.Session, name string, err error) (*DiagnosisRep
 		return &DiagnosisReport{Diagnosis: diagnosis, Recent: []model.Event{}}, nil
 	}
 	if e := lookup.BackupServerNamed(s, name); e != nil {
-		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), s.Last(), e), Recent: []model.Event{}}, nil
+		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), collect.LastInventory(s), e), Recent: []model.Event{}}, nil
 	}
 	return nil, err
 }

@@ -55,7 +55,7 @@ func resolveSubject(s *collect.Session, text string, use subjectUse) (resolvedSu
 		text = device.Address.String()
 	}
 	quiet := s.Isolated() // trouble with other machines does not concern the subject
-	inv, invErr := quiet.InventoryIfAny(scan.Needs)
+	inv, invErr := collect.ReadInventoryIfAny(quiet, scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
 		return resolveUnlisted(s, text, invErr)
 	}
@@ -173,7 +173,7 @@ func (w *TraceSource) storagesNamed(c *collect.Cluster, spellings ...string) []c
 
 // resolveSiteName handles the name under which a site with only an address is shown. Otherwise it returns err.
 func (w *TraceSource) resolveSiteName(text string, err error) (resolvedSubject, error) {
-	if !w.Session.Probing() {
+	if !collect.AreProbesOn(w.Session) {
 		return resolvedSubject{}, err
 	}
 	site := sitecheck.Named(w.Session, w.Inv, w.Directory.Hosts(), text)
@@ -201,7 +201,7 @@ func diagnoseMachine(s *collect.Session, inv *collect.Inventory, subject, name s
 
 // resolveUnlisted handles a name that the inventory lacks, which err says.
 func resolveUnlisted(s *collect.Session, name string, err error) (resolvedSubject, error) {
-	for e, site := range s.WithoutClusterFS() {
+	for e, site := range collect.NodesWithoutClusterFS(s) {
 		if site.Cluster == nil && e.IsNamed(name) {
 			host := services.Host{Name: e.Name(), Subject: e.Name(), Place: "host/" + e.Name(), Who: show.ID(e.Name()), Kind: services.Node}
 			return resolvedSubject{target: locate.Target{Machine: &locate.Machine{Host: host, Site: site}}, withoutClusterFS: true}, nil

@@ -21,7 +21,7 @@ import (
 // diagnoseBackupServer runs the checks of a backup server, and adds what its clients report.
 func diagnoseBackupServer(s *collect.Session, subject resolvedSubject) (*DiagnosisReport, error) {
 	e := subject.backupServer
-	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), s.Last(), e), Recent: []model.Event{}}
+	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), collect.LastInventory(s), e), Recent: []model.Event{}}
 	if subject.remote != nil {
 		clients, err := subject.source.diagnoseRemote(*subject.remote)
 		if err != nil {
@@ -51,7 +51,7 @@ func (r *DiagnosisReport) addCauses(causes []judge.RootCause) {
 func backupServerEvents(s *collect.Session, e *collect.Entry) (events []model.Event, omitted int) {
 	since := s.Judged.Add(-recentPeriod)
 	failed := show.Only(model.TaskRows(changes.BackupServerTasks(s, e), since), func(t model.Task) bool { return t.Result == parse.TaskFailed })
-	upgrades := model.PackageEvents(model.HostName(e.Dest), collect.Tell(s, e, "package-log", parse.PackageChanges).Value, s.Zone(e))
+	upgrades := model.PackageEvents(model.HostName(e.Dest), collect.Tell(s, e, "package-log", parse.PackageChanges).Value, collect.ReadZone(s, e))
 	events = show.Only(slices.Concat(model.TaskEvents(failed), upgrades), func(e model.Event) bool { return e.Unix >= since.Unix() })
 	return latestEvents(model.Timeline(events))
 }

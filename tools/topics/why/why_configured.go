@@ -43,7 +43,7 @@ func (w *TraceSource) diagnoseConfigured(c configured) *DiagnosisReport {
 	s := w.Session
 	view := s.Isolated()
 	if c.backupTarget != "" {
-		view = s.FocusedOn(nil, c.backupTarget)
+		view = collect.FocusedOn(s, nil, c.backupTarget)
 	}
 	result := scan.ExamineNodes(view, toolkit.JudgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
 	s.Inherit(view)

@@ -33,7 +33,7 @@ func (w *TraceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site
 	plan := sync.OnceValue(func() *sitecheck.Plan { return sitecheck.New(w.Session, w.Inv, w.Directory.Hosts()) })
 	asked := map[*uptime.Site]bool{}
 	return func(isWanted func(*uptime.Site) bool) []*uptime.Site {
-		if len(w.Session.Profile.Devices) == 0 || !w.Session.Probing() {
+		if len(w.Session.Profile.Devices) == 0 || !collect.AreProbesOn(w.Session) {
 			return nil
 		}
 		entries := show.Only(plan().Sites, isWanted)

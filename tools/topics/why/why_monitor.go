@@ -33,7 +33,7 @@ func monitoredStart(s *collect.Session, outage *diagnosis.Outage) (diagnosis.Sta
 
 // answerFromMonitor says what a running monitor knows of a site while no node answers. Otherwise it returns failure.
 func answerFromMonitor(s *collect.Session, name string, failure error) (*DiagnosisReport, error) {
-	if !watch.IsOutage(failure) || len(s.Nodes) == 0 || s.Last() != nil {
+	if !watch.IsOutage(failure) || len(s.Nodes) == 0 || collect.LastInventory(s) != nil {
 		return nil, failure
 	}
 	named, err := watch.PausesFor(s.Fleet, strings.TrimSpace(name)) // which knows the names of sites without SSH

@@ -88,7 +88,7 @@ func schedulesOf(s *collect.Session, m *locate.Machine) (workloads.Report, error
 	query := workloadread.Query{Session: s}
 	switch {
 	case m.Guest != nil:
-		query.Place = s.WithFallback(collect.NewDockerPlace(m.Guest))
+		query.Place = collect.WithFallback(s, collect.NewDockerPlace(m.Guest))
 	case m.Docker != nil:
 		query.Place = collect.NewDockerHost(m.Docker)
 	default:

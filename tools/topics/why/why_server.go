@@ -123,7 +123,7 @@ func (r *remote) concerns(f judge.Finding) bool {
 // diagnoseRemote reports what a scan finds about a remote.
 func (w *TraceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 	served := show.Each(r.storages, func(st clusterStorage) string { return st.ID })
-	result, err := scan.Run(w.Session.FocusedOn(nil, served...), toolkit.JudgeOf(w.Session))
+	result, err := scan.Run(collect.FocusedOn(w.Session, nil, served...), toolkit.JudgeOf(w.Session))
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/answer/trace"
+	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sitecheck"
@@ -24,7 +25,7 @@ import (
 // askSites probes the known sites that lead to a target. The text only selects among them.
 // It also returns what was sent, unless the diagnosis is for an alert.
 func (w *TraceSource) askSites(t locate.Target, text string) ([]*uptime.Site, uptime.Exchanges) {
-	if !w.Session.Probing() {
+	if !collect.AreProbesOn(w.Session) {
 		return nil, nil
 	}
 	var meant routes.Site

@@ -18,7 +18,7 @@ func NewTraceSource(s *collect.Session, inv *collect.Inventory, directory *locat
 	w := &TraceSource{trace.World{
 		Session: s, Inv: inv, Directory: directory, Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
-			return examine(s.ForService(), inv, m)
+			return examine(collect.ForService(s), inv, m)
 		},
 	}}
 	w.Listed = w.deviceAsker()
@@ -27,7 +27,7 @@ func NewTraceSource(s *collect.Session, inv *collect.Inventory, directory *locat
 
 func examine(s *collect.Session, inv *collect.Inventory, m *locate.Machine) judge.DiagnosisFacts {
 	if m.Guest != nil {
-		s.ExpectCheckup(m.Guest)
+		collect.ExpectCheckup(s, m.Guest)
 	}
 	s.Reading("the checks of " + m.Who)
 	return scan.Examine(s, toolkit.JudgeOf(s), inv, focusOn(m))
@@ -44,7 +44,7 @@ func (w *TraceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
 	outline := *m // Enter rewrites m while the checks run
 	view := w.Session.Isolated()
 	if !target.IsMachine() {
-		view = view.ForService()
+		view = collect.ForService(view)
 	}
 	// A runtime that hangs must leave time for the checks.
 	collect.Together(
