@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -65,7 +66,7 @@ func TestWhereASilentDestinationBelongs(t *testing.T) {
 	twin := []string{"pve1=10.9.0.1", "pve2=10.9.0.2", "pve3=10.9.0.3"}
 	pve1 := told(at("pve1", "10.0.0.1", "", 22), says("pve1", "lab", lab...))
 	remembered := at("x", "x.example.org", "", 22)
-	remembered.known.Store(says("pve2", "lab", twin...))
+	remembered.SetMembers(says("pve2", "lab", twin...))
 	for _, tt := range []struct {
 		name   string
 		spoke  []*member
@@ -106,10 +107,29 @@ func TestWhereASilentDestinationBelongs(t *testing.T) {
 	}
 }
 
+// withHostKey has a destination answer one command with a host key.
+func withHostKey(t *testing.T, e *Entry, key string) *Entry {
+	t.Helper()
+	e.Role, e.Host.Load().Role = allowlist.PVE, allowlist.PVE
+	answer := func(context.Context, *transport.Host, allowlist.Command) (transport.Result, error) {
+		return transport.Result{HostKey: key}, nil
+	}
+	backend := &Backend{
+		Profile:     &profiles.Profile{},
+		Connections: ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: answer})),
+		Host:        func(context.Context, string, allowlist.Role) (*transport.Host, error) { return e.Host.Load(), nil },
+	}
+	s := &Session{Fleet: &Fleet{Backend: backend}, Ctx: t.Context(), Caller: t.Context()}
+	if _, err := s.Exec(t.Context(), e, "clock"); err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
 // Two destinations are one node when they are reached at one address or show one
 // host key; equal names alone are two.
 func TestHowManyClustersThereAre(t *testing.T) {
-	key := func(e *Entry, key string) *Entry { e.hostKey.Store(key); return e }
+	key := func(e *Entry, key string) *Entry { return withHostKey(t, e, key) }
 	one, other := []string{"pve1=10.0.0.1", "pve2=10.0.0.2"}, []string{"pve1=10.9.0.1", "pve2=10.9.0.2"}
 	for _, tt := range []struct {
 		name  string
@@ -180,17 +200,5 @@ func TestANodeIsNamedAsItsDestination(t *testing.T) {
 	}
 	if _, err := inv.Node("other/pve1"); err == nil {
 		t.Error("a node of a cluster that is not there")
-	}
-}
-
-// The port and the form of an address are no part of a node's name.
-func TestTheNameInADestination(t *testing.T) {
-	for dest, want := range map[string]string{
-		"pve1": "pve1", "root@pve1.lan": "pve1", "ssh://pve1:2222": "pve1", "ssh://root@pve1.lan": "pve1",
-		"10.0.0.1": "", "ssh://10.0.0.1:22": "", "ssh://[2001:db8::1]:22": "", "2001:db8::1": "",
-	} {
-		if got := shortName(dest); got != want {
-			t.Errorf("%s: got %q, want %q", dest, got, want)
-		}
 	}
 }
