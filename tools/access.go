@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -17,7 +17,7 @@ import (
 // Access says which profiles a server's client may use, and applies each profile's tools and
 // without settings to its calls.
 type Access struct {
-	Env *collect.Env
+	Env *session.Env
 	// Only lists the permitted profiles. Nil permits all.
 	Only []string
 	// Default is the server's profile, if it is known at startup.
@@ -27,14 +27,14 @@ type Access struct {
 }
 
 // Open opens the profile that a client asks for; "" is its default.
-func (a Access) Open(name string) (*collect.Fleet, error) {
+func (a Access) Open(name string) (*session.Fleet, error) {
 	switch {
 	case a.Only == nil || slices.Contains(a.Only, cmp.Or(name, a.Default)):
 		return a.Env.Fleet(cmp.Or(name, a.Default))
 	case name == "" && len(a.Only) > 0:
 		return a.Env.Fleet(a.Only[0])
 	}
-	return nil, collect.Errorf(show.Refused, "this token may not use profile %s", show.Quote(name)).
+	return nil, session.Errorf(show.Refused, "this token may not use profile %s", show.Quote(name)).
 		WithHint("its profiles: %s", strings.Join(a.Only, ", "))
 }
 
@@ -53,15 +53,15 @@ func (a Access) Permits(p *profiles.Profile, t toolkit.Tool) bool {
 
 // Restrict returns the tools with an access check before each call.
 // The returned Env knows only the permitted profiles, for completions.
-func (a Access) Restrict(offered []toolkit.Tool) ([]toolkit.Tool, *collect.Env) {
-	view := &collect.Env{
+func (a Access) Restrict(offered []toolkit.Tool) ([]toolkit.Tool, *session.Env) {
+	view := &session.Env{
 		Version:  a.Env.Version,
 		Tools:    show.Each(offered, func(t toolkit.Tool) string { return t.Name }),
 		Profiles: a.Env.Profiles,
 		Progress: a.Env.Progress,
-		Fleets:   map[string]*collect.Fleet{},
-		Open: func(string) (*collect.Backend, error) {
-			return nil, collect.Errorf(show.Internal, "a profile was opened without an access check")
+		Fleets:   map[string]*session.Fleet{},
+		Open: func(string) (*session.Backend, error) {
+			return nil, session.Errorf(show.Internal, "a profile was opened without an access check")
 		},
 	}
 	if a.Only != nil {
@@ -72,8 +72,8 @@ func (a Access) Restrict(offered []toolkit.Tool) ([]toolkit.Tool, *collect.Env) 
 	}), view
 }
 
-func (a Access) guard(t toolkit.Tool, run toolkit.Runner, view *collect.Env) toolkit.Runner {
-	return func(ctx context.Context, _ *collect.Env, raw json.RawMessage, listView *column.View) (show.Tabler, error) {
+func (a Access) guard(t toolkit.Tool, run toolkit.Runner, view *session.Env) toolkit.Runner {
+	return func(ctx context.Context, _ *session.Env, raw json.RawMessage, listView *column.View) (show.Tabler, error) {
 		args, name, err := toolkit.ProfileArgument(raw)
 		if err != nil {
 			return nil, err
@@ -86,7 +86,7 @@ func (a Access) guard(t toolkit.Tool, run toolkit.Runner, view *collect.Env) too
 			return nil, toolkit.BeyondReports(f.Profile)
 		}
 		if !a.Permits(f.Profile, t) {
-			return nil, collect.Errorf(show.Refused, "%s is disabled in profile %s", t.Name, f.Profile.Name).
+			return nil, session.Errorf(show.Refused, "%s is disabled in profile %s", t.Name, f.Profile.Name).
 				WithHint("see the profile's tools and without settings")
 		}
 		view.Mu.Lock()

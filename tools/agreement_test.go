@@ -10,11 +10,11 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -51,7 +51,7 @@ func TestStatusAndWhyAgreeOnEverySite(t *testing.T) {
 // agreeOnSites leaves out the sites in one state, which may be "".
 func agreeOnSites(t *testing.T, sc fixtures.Scenario, except uptime.State) {
 	var result *scan.Result
-	scanner := harness.NewTool("scan", "", "", func(s *collect.Session, _ toolkit.Common) (_ *judge.Status, err error) {
+	scanner := harness.NewTool("scan", "", "", func(s *session.Session, _ toolkit.Common) (_ *judge.Status, err error) {
 		if result, err = scan.Run(s, toolkit.JudgeOf(s)); err != nil {
 			return nil, err
 		}
@@ -143,7 +143,7 @@ func TestTheDemosPathIsThatOfItsDiagnosis(t *testing.T) {
 	sc, stored := fixtures.HomelabOnline(), board.Sites[0]
 	sc.Probes = "192.168.1.31:443 zigbee.example.com 502\n192.168.1.27:8080 * refused\n* * 200\nlookup * 192.168.1.31\n"
 	var path []uptime.Step
-	scanner := harness.NewTool("scan", "", "", func(s *collect.Session, _ toolkit.Common) (*judge.Status, error) {
+	scanner := harness.NewTool("scan", "", "", func(s *session.Session, _ toolkit.Common) (*judge.Status, error) {
 		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err == nil {
 			path = result.Plan.Site(stored.URL).Explanation.Path

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/addresses"
@@ -55,7 +55,7 @@ func Offered(only, without []string) ([]toolkit.Tool, error) {
 	named := func(names []string) (func(toolkit.Tool) bool, error) {
 		for _, name := range names {
 			if !IsRemoved(name) && !slices.ContainsFunc(ts, func(t toolkit.Tool) bool { return isNameOf(t)(name) }) {
-				return nil, collect.Errorf(show.InvalidArgument, "unknown tool %s", show.Quote(name)).WithHint("`pvelens --help` lists the tools")
+				return nil, session.Errorf(show.InvalidArgument, "unknown tool %s", show.Quote(name)).WithHint("`pvelens --help` lists the tools")
 			}
 		}
 		return func(t toolkit.Tool) bool { return slices.ContainsFunc(names, isNameOf(t)) }, nil
@@ -70,7 +70,7 @@ func Offered(only, without []string) ([]toolkit.Tool, error) {
 	}
 	ts = slices.DeleteFunc(ts, func(t toolkit.Tool) bool { return len(only) > 0 && !wanted(t) || unwanted(t) })
 	if len(ts) == 0 && !slices.ContainsFunc(only, IsRemoved) {
-		return nil, collect.Errorf(show.InvalidArgument, "every tool is excluded")
+		return nil, session.Errorf(show.InvalidArgument, "every tool is excluded")
 	}
 	return ts, nil
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -24,10 +24,10 @@ func CheckProfile(p *profiles.Profile) error {
 		return bad(key, "unknown finding code "+code, cmp.Or(show.DidYouMean(code, codes), "`pvelens status --why` shows the code of each problem"))
 	}
 	if _, err := Offered(p.Tools, nil); err != nil {
-		return bad("tools", collect.AsError(err).Message, collect.AsError(err).Hint)
+		return bad("tools", session.AsError(err).Message, session.AsError(err).Hint)
 	}
 	if _, err := Offered(p.Tools, p.Without); err != nil {
-		return bad("without", collect.AsError(err).Message, collect.AsError(err).Hint)
+		return bad("without", session.AsError(err).Message, session.AsError(err).Hint)
 	}
 	for _, rule := range p.Ignore {
 		if code, _, _ := strings.Cut(rule, ":"); !judge.Known(code) {

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -56,10 +56,10 @@ func TestWhyACommandFailed(t *testing.T) {
 		f := allowlist.ByID(tt.form)
 		raised := f.Raised(tt.become)
 		res := transport.Result{Stdout: []byte(tt.stdout), Stderr: []byte(tt.stderr), Exit: tt.exit}
-		out := collect.Output{Result: res, Form: f, Become: tt.become, Root: raised || tt.user == "root"}
-		bad := collect.Failure(out)
+		out := session.Output{Result: res, Form: f, Become: tt.become, Root: raised || tt.user == "root"}
+		bad := session.Failure(out)
 		if raised {
-			if sudo := collect.SudoTrouble(out); sudo != nil {
+			if sudo := session.SudoTrouble(out); sudo != nil {
 				bad = sudo
 			}
 		}

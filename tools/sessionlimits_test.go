@@ -14,8 +14,12 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -61,7 +65,7 @@ func TestBadInputOpensNoConnection(t *testing.T) {
 	}
 	defer s.Close()
 	for _, values := range [][]string{{"pve1", "99"}, {"-x", "101"}, {"pve1", "101;id"}, {"..", "101"}} {
-		if _, err := s.Ask(s.Ctx, s.Nodes[0], "lxc-config", values...); err == nil || collect.AsError(err).Code != show.Refused {
+		if _, err := s.Ask(s.Ctx, s.Nodes[0], "lxc-config", values...); err == nil || session.AsError(err).Code != show.Refused {
 			t.Errorf("lxc-config %v: %v", values, err)
 		}
 	}
@@ -128,34 +132,34 @@ func TestOneContainerDoesNotBlindItsBatch(t *testing.T) {
 }
 
 // readContainers returns the error that each container gets from a batched command.
-func readContainers(t *testing.T, env *collect.Env, id string, vmids ...int) (errs []error) {
+func readContainers(t *testing.T, env *session.Env, id string, vmids ...int) (errs []error) {
 	s, err := toolkit.OpenSession(env, t.Context(), toolkit.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	inv, err := collect.ReadInventory(s, collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s, inventory.NeedConfigs)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, _ := collect.EntryOf(s, inv.Clusters[0], "birch")
+	e, _ := inventory.EntryOf(s, inv.Clusters[0], "birch")
 	for _, p := range inv.Places(inv.Clusters[0]) {
 		if !slices.Contains(vmids, p.VMID) {
 			continue
 		}
 		switch id {
 		case "lxc-system-files", "lxc-mount-tables":
-			_, err = collect.ReadSystem(s, e, p)
+			_, err = guestos.ReadSystem(s, e, p)
 		case "lxc-unit-links":
-			_, err = collect.ReadUnitLinks(s, e, p.VMID)
+			_, err = lxc.ReadUnitLinks(s, e, p.VMID)
 		case "lxc-resolvers":
-			_, err = collect.ReadResolvers(s, e)
+			_, err = lxc.ReadResolvers(s, e)
 		case "lxc-routes":
-			_, err = collect.ReadContainerNetworks(s, e)
+			_, err = lxc.ReadNetworks(s, e)
 		case "listeners":
-			_, err = collect.ReadListeners(s, e)
+			_, err = lxc.ReadListeners(s, e)
 		}
-		errs = append(errs, collect.ErrorFor(p.VMID, err))
+		errs = append(errs, lxc.ErrorFor(p.VMID, err))
 	}
 	return errs
 }

@@ -7,11 +7,11 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/topics/watch"
 )
@@ -26,13 +26,13 @@ func TestFrequentRequestsKeepNoDiskAwake(t *testing.T) {
 		later       time.Duration
 		wantRequest bool
 	}{{0, false}, {23 * time.Hour, false}, {25 * time.Hour, true}} {
-		newProcess := func() *collect.Env {
+		newProcess := func() *session.Env {
 			env := collecttest.Replay(t, sc, fixtures.Options{})
 			backend, _ := env.Open("") // a replay always opens
 			backend.Source, backend.History, backend.Now = "", dir, func() time.Time { return sc.Clock.Add(step.later) }
 			return env
 		}
-		if _, _, err := watch.Scan(t.Context(), newProcess(), "", true, func(_ *collect.Session, r *scan.Result) { patrol.Adopt(r.Plan) }); err != nil {
+		if _, _, err := watch.Scan(t.Context(), newProcess(), "", true, func(_ *session.Session, r *scan.Result) { patrol.Adopt(r.Plan) }); err != nil {
 			t.Fatal(err)
 		}
 		s, _ := watch.OpenSession(t.Context(), newProcess(), "") // a replay always opens

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 	"pvelens/tools/userinput"
@@ -81,7 +81,7 @@ func retiresSites(argument string) bool {
 
 // acceptAsNormal changes the baseline, so that the selected losses are no longer expected, or retires
 // the selected sites. It changes nothing unless every argument matches.
-func (a *app) acceptAsNormal(ctx context.Context, env *collect.Env, f *collect.Fleet, arguments []string) error {
+func (a *app) acceptAsNormal(ctx context.Context, env *session.Env, f *session.Fleet, arguments []string) error {
 	if f.Source != "" || env.At != nil {
 		return usage("only scans of a real profile keep a baseline").WithHint("add --until to snooze the finding")
 	}
@@ -94,7 +94,7 @@ func (a *app) acceptAsNormal(ctx context.Context, env *collect.Env, f *collect.F
 		selector, _ := parseAcceptSelector(argument) // the caller has checked it
 		selected := show.Only(selector.findings(look), func(f history.Finding) bool { return f.Key != "" })
 		if len(selected) == 0 {
-			return collect.Errorf(show.NotFound, "no current finding matches %s", selector).WithHint("%s", selector.suggestion(look))
+			return session.Errorf(show.NotFound, "no current finding matches %s", selector).WithHint("%s", selector.suggestion(look))
 		}
 		for _, one := range selected {
 			if !slices.ContainsFunc(findings, func(other history.Finding) bool { return other.Key == one.Key && other.Subject == one.Subject }) {
@@ -227,7 +227,7 @@ func (s acceptSelector) accept(existing []history.Acceptance, l *history.Look, u
 		added = append(added, one)
 	}
 	if len(added) == 0 {
-		return nil, collect.Errorf(show.NotFound, "no current finding matches %s", s).WithHint("%s", s.suggestion(l))
+		return nil, session.Errorf(show.NotFound, "no current finding matches %s", s).WithHint("%s", s.suggestion(l))
 	}
 	return added, nil
 }
@@ -289,7 +289,7 @@ func (s acceptSelector) end(existing []history.Acceptance, last *history.Look, n
 		}
 	}
 	if len(ended) == 0 {
-		return nil, collect.Errorf(show.NotFound, "no accepted finding matches %s", s).WithHint("pvelens accept lists them")
+		return nil, session.Errorf(show.NotFound, "no accepted finding matches %s", s).WithHint("pvelens accept lists them")
 	}
 	return ended, nil
 }
@@ -299,7 +299,7 @@ func (s acceptSelector) end(existing []history.Acceptance, last *history.Look, n
 func (a *app) updateAccepted(folder history.Folder, now time.Time, confirmation string, change func(existing []history.Acceptance) ([]history.Acceptance, error)) error {
 	unlock, err := folder.Lock(time.Now().Add(time.Minute))
 	if err != nil {
-		return collect.Errorf(show.Config, "cannot save the accepted findings: %s", err)
+		return session.Errorf(show.Config, "cannot save the accepted findings: %s", err)
 	}
 	defer unlock()
 	changed, err := change(folder.Accepted())
@@ -307,7 +307,7 @@ func (a *app) updateAccepted(folder history.Folder, now time.Time, confirmation 
 		return err
 	}
 	if err := folder.SetAccepted(now, changed...); err != nil {
-		return collect.Errorf(show.Config, "%s", err)
+		return session.Errorf(show.Config, "%s", err)
 	}
 	if !a.json {
 		screen := a.textPage()
@@ -320,7 +320,7 @@ func (a *app) updateAccepted(folder history.Folder, now time.Time, confirmation 
 func (a *app) showAccepted(folder history.Folder, now time.Time) error {
 	all, err := folder.Acceptances()
 	if err != nil {
-		return collect.Errorf(show.Config, "%s", err)
+		return session.Errorf(show.Config, "%s", err)
 	}
 	if a.json {
 		return a.printJSON(struct {

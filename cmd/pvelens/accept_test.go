@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 )
 
 func TestAcceptTakesNamesAndDates(t *testing.T) {
@@ -34,7 +34,7 @@ func TestAcceptTakesNamesAndDates(t *testing.T) {
 		{"BACKUP_STAL", "30d", "BACKUP_STALE"},
 		{"BACKUP_STALE", "2020-01-01", "needs a future date"},
 	} {
-		if _, err := in.try("accept", tt.selector, "--until", tt.until, "--why", "x"); err == nil || !strings.Contains(collect.AsError(err).Error(), tt.want) {
+		if _, err := in.try("accept", tt.selector, "--until", tt.until, "--why", "x"); err == nil || !strings.Contains(session.AsError(err).Error(), tt.want) {
 			t.Errorf("%s until %s: %v", tt.selector, tt.until, err)
 		}
 	}

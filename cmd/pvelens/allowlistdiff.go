@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -71,7 +71,7 @@ func (a *app) installedAllowlists(ctx context.Context) (all []earlierAllowlist, 
 		switch {
 		case gate.Err != nil:
 			a.code = exitIncomplete
-			fmt.Fprintf(a.err, "pvelens: no gate could be read on %s: %s\n", gate.Host, collect.AsError(gate.Err).Message)
+			fmt.Fprintf(a.err, "pvelens: no gate could be read on %s: %s\n", gate.Host, session.AsError(gate.Err).Message)
 		case seen:
 			all[i].name += ", " + gate.Host
 		default:
@@ -80,7 +80,7 @@ func (a *app) installedAllowlists(ctx context.Context) (all []earlierAllowlist, 
 		}
 	}
 	if all == nil {
-		return nil, collect.Errorf(show.NotFound, "no host of the profile has a gate to compare with").WithHint(allowlistSources)
+		return nil, session.Errorf(show.NotFound, "no host of the profile has a gate to compare with").WithHint(allowlistSources)
 	}
 	return all, nil
 }

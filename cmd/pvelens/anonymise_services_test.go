@@ -12,13 +12,13 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
 )
 
 // anonymousShape returns what a tool says about services, without names and addresses.
-func anonymousShape(t *testing.T, env *collect.Env, name, args string) (lines []string) {
+func anonymousShape(t *testing.T, env *session.Env, name, args string) (lines []string) {
 	t.Helper()
 	all := tools.All()
 	result, err := all[slices.IndexFunc(all, func(t toolkit.Tool) bool { return t.Name == name })].Call(t.Context(), env, []byte(args))

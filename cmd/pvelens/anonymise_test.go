@@ -15,9 +15,9 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -29,13 +29,13 @@ func init() {
 }
 
 // outputWith runs a command line against a backend, and returns its output or its error.
-func outputWith(t *testing.T, backend *collect.Backend, args ...string) string {
+func outputWith(t *testing.T, backend *session.Backend, args ...string) string {
 	t.Helper()
 	home := testHome(t)
 	var out bytes.Buffer
 	a := &app{
 		stdio:    stdio{out: &out, err: io.Discard},
-		backends: map[string]*collect.Backend{"test": backend},
+		backends: map[string]*session.Backend{"test": backend},
 		getenv:   func(string) string { return home },
 	}
 	defer a.shutdown()
@@ -47,13 +47,13 @@ func outputWith(t *testing.T, backend *collect.Backend, args ...string) string {
 
 var guestSubject = regexp.MustCompile(`^guest/\d+`)
 
-func replayEnv(file string) *collect.Env {
+func replayEnv(file string) *session.Env {
 	a := &app{stdio: stdio{err: io.Discard}, replay: file}
-	return &collect.Env{Open: a.open}
+	return &session.Env{Open: a.open}
 }
 
 // allFindings runs a deep scan or, in a profile with only Docker hosts, lists the containers.
-func allFindings(s *collect.Session) ([]judge.Finding, error) {
+func allFindings(s *session.Session) ([]judge.Finding, error) {
 	if len(s.Nodes) == 0 && len(s.Dockers) > 0 {
 		all := tools.All()
 		list := all[slices.IndexFunc(all, func(t toolkit.Tool) bool { return t.Name == "list_guest_containers" })]
@@ -73,9 +73,9 @@ func allFindings(s *collect.Session) ([]judge.Finding, error) {
 
 // diagnosis returns the code, severity and guest of each finding of a deep scan, whether
 // the scan was complete, and its kinds of problems, sorted.
-func diagnosis(t *testing.T, env *collect.Env) (all []string) {
+func diagnosis(t *testing.T, env *session.Env) (all []string) {
 	t.Helper()
-	deepScan := toolkit.Define("deep_scan", "", "", toolkit.Policy[toolkit.Common, *setup.Doctor]{}, func(s *collect.Session, _ toolkit.Common) (*setup.Doctor, error) {
+	deepScan := toolkit.Define("deep_scan", "", "", toolkit.Policy[toolkit.Common, *setup.Doctor]{}, func(s *session.Session, _ toolkit.Common) (*setup.Doctor, error) {
 		findings, err := allFindings(s)
 		for _, f := range findings {
 			all = append(all, f.Code+" "+string(f.Severity)+" "+guestSubject.FindString(f.Subject))
@@ -84,7 +84,7 @@ func diagnosis(t *testing.T, env *collect.Env) (all []string) {
 	})
 	report, err := deepScan.Call(t.Context(), env, []byte(`{"detail":"detailed"}`))
 	if err != nil {
-		return []string{string(collect.AsError(err).Code)}
+		return []string{string(session.AsError(err).Code)}
 	}
 	all = append(all, fmt.Sprint("complete: ", report.Head().Complete))
 	for _, problem := range report.Head().Problems {

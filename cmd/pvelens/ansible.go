@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/guests"
 )
@@ -35,7 +35,7 @@ type ansibleHost struct {
 
 // printAnsible prints a list of guests as an inventory, with only those addresses that are known to lead to them.
 // That of list-guests has no nodes, because playbooks that were written for it run on all its hosts.
-func (a *app) printAnsible(ctx context.Context, env *collect.Env, list show.Tabler) error {
+func (a *app) printAnsible(ctx context.Context, env *session.Env, list show.Tabler) error {
 	found, err := a.answerFrom(ctx, env, guests.MainAddressesTool)
 	if err != nil {
 		return err

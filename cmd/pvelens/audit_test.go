@@ -14,7 +14,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/transport"
 )
@@ -26,7 +26,7 @@ func TestAuditTellsWhoAskedWhatOfWhom(t *testing.T) {
 	ask1 := func(client, tool, args string) {
 		ctx := t.Context()
 		if client != "" {
-			ctx = collect.ForClient(ctx, client)
+			ctx = session.ForClient(ctx, client)
 		}
 		for _, q := range tools.All() {
 			if q.Name == tool {

@@ -9,8 +9,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording/replay"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -65,7 +65,7 @@ lookup * 192.168.1.31
 `
 
 // builtInBackend queries an embedded cluster. Its audit log is in memory.
-func (a *app) builtInBackend(name string) *collect.Backend {
+func (a *app) builtInBackend(name string) *session.Backend {
 	cluster, folder := fixtures.HomelabOnline, demoName
 	if name == outageName {
 		cluster, folder = fixtures.Homelab, outageHistory

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -28,7 +28,7 @@ func choicesOf(err error) *show.Choices {
 	if _, hasCommands := errors.AsType[mistake](err); err == nil || hasCommands {
 		return nil
 	}
-	return collect.AsError(err).Choices
+	return session.AsError(err).Choices
 }
 
 // proposeEach adds a command for each of its choices to an error.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -150,11 +150,11 @@ func (a *app) applySelection(c *cobra.Command) error {
 	a.selection.TakeRecords = func(fields []string, rows []json.RawMessage) { a.records = &records{fields, rows} }
 	list, err := recordOf(c).tool.Select(a.selection)
 	if err != nil {
-		hint := collect.AsError(err).Hint
+		hint := session.AsError(err).Hint
 		if order := rankingFor(a.selection.Sort); order != "" && traitsOf(c).ranked != "" {
 			return propose(err, hint, a.titled(c, "top", traitsOf(c).ranked, "--sort", order))
 		}
-		return collect.AsError(err).WithHint("%s", show.Join("; ", hint, "see "+a.commandLine("help", c.Name()).String()))
+		return session.AsError(err).WithHint("%s", show.Join("; ", hint, "see "+a.commandLine("help", c.Name()).String()))
 	}
 	a.selectedList = list
 	return nil

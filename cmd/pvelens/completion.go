@@ -12,8 +12,8 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -30,7 +30,7 @@ const largestNamesFile = 4 << 20
 type seenNames map[string][]string
 
 // namesOf returns what earlier commands stored, and the same with what this one has seen.
-func namesOf(f *collect.Fleet) (stored, current seenNames) {
+func namesOf(f *session.Fleet) (stored, current seenNames) {
 	if f.Source == "" {
 		stored = readNames(filepath.Join(f.History, namesFile))
 	}
@@ -64,7 +64,7 @@ func readNames(path string) (names seenNames) {
 }
 
 // lastFleet returns the hosts that the last tool has used, or nil.
-func (a *app) lastFleet() *collect.Fleet {
+func (a *app) lastFleet() *session.Fleet {
 	env := a.lastEnv.Load()
 	if env == nil {
 		return nil
@@ -103,7 +103,7 @@ func (a *app) lastSeen(c *cobra.Command) seenNames {
 		if err != nil {
 			return nil
 		}
-		f = &collect.Fleet{Backend: &collect.Backend{Profile: p, History: a.historyPath(p.Name)}}
+		f = &session.Fleet{Backend: &session.Backend{Profile: p, History: a.historyPath(p.Name)}}
 	}
 	_, current := namesOf(f)
 	return current
@@ -128,7 +128,7 @@ func (seen seenNames) of(kinds ...userinput.Kind) (names []string) {
 func (seen seenNames) vmidsOf(name string) (vmids []string) {
 	guests := seen["guest"]
 	for i := 1; i < len(guests); i++ {
-		if guests[i] == name && !collect.Digits(name) && collect.Digits(guests[i-1]) {
+		if guests[i] == name && !session.Digits(name) && session.Digits(guests[i-1]) {
 			vmids = show.AppendOnce(vmids, guests[i-1])
 		}
 	}
@@ -142,7 +142,7 @@ func (a *app) seen(c *cobra.Command, kinds ...userinput.Kind) []string {
 // completions returns the names that begin with a word. VMIDs wait for their first digit, as they repeat the guests.
 func (seen seenNames) completions(word string, kinds ...userinput.Kind) []string {
 	return show.Only(seen.of(kinds...), func(name string) bool {
-		return strings.HasPrefix(strings.ToLower(name), strings.ToLower(word)) && (word != "" || !collect.Digits(name))
+		return strings.HasPrefix(strings.ToLower(name), strings.ToLower(word)) && (word != "" || !session.Digits(name))
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -48,7 +48,7 @@ func (a *app) demonstrate(ctx context.Context, line string) error {
 	typed := &app{stdio: a.stdio, getenv: a.getenv}
 	status := typed.runLine(ctx, strings.Fields(line+show.If(a.noColor, " --no-color")))
 	if status != typed.code { // which is that of an answer, even about a problem
-		return collect.Errorf(show.Internal, "the demo stopped at `pvelens %s`", line)
+		return session.Errorf(show.Internal, "the demo stopped at `pvelens %s`", line)
 	}
 	_, err := fmt.Fprintln(a.out)
 	return err

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/topics/setup"
 )
 
@@ -31,7 +31,7 @@ func (a *app) doctorCommand(c *cobra.Command) {
 			d.AddSetting(model.Step{
 				Name:    "notify",
 				Status:  model.Fail,
-				Message: collect.AsError(err).Message,
+				Message: session.AsError(err).Message,
 				Hint:    "correct the notification settings, then run: pvelens watch --test",
 			})
 		}

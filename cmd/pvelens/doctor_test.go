@@ -10,13 +10,13 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/topics/setup"
 )
 
-func demoTestBackend(t *testing.T) *collect.Backend {
+func demoTestBackend(t *testing.T) *session.Backend {
 	t.Helper()
 	backend, err := collecttest.Replay(t, fixtures.Homelab(), fixtures.Options{}).Open("")
 	if err != nil {

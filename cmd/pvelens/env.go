@@ -10,8 +10,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/transport"
@@ -55,18 +55,18 @@ func (a *app) config() (*profiles.Config, error) {
 
 // env returns what the tools need. Nothing is read or dialled before a profile
 // is opened.
-func (a *app) env() (*collect.Env, error) {
+func (a *app) env() (*session.Env, error) {
 	at, err := a.judgedAt()
 	if err != nil {
 		return nil, err
 	}
-	env := &collect.Env{Open: a.open, Recording: a.replay, At: at, Progress: a.progress, Uncut: !a.serving, Version: version(), Tools: toolNames(tools.All()), Profiles: a.profileNames}
+	env := &session.Env{Open: a.open, Recording: a.replay, At: at, Progress: a.progress, Uncut: !a.serving, Version: version(), Tools: toolNames(tools.All()), Profiles: a.profileNames}
 	env.ProfilesFile = a.profilesPath
 	a.lastEnv.Store(env)
 	return env, nil
 }
 
-func (a *app) fleet() (*collect.Env, *collect.Fleet, error) {
+func (a *app) fleet() (*session.Env, *session.Fleet, error) {
 	env, err := a.env()
 	if err != nil {
 		return nil, nil, err
@@ -89,7 +89,7 @@ func (a *app) profileNames() []string {
 	return names
 }
 
-func (a *app) open(name string) (*collect.Backend, error) {
+func (a *app) open(name string) (*session.Backend, error) {
 	if a.replay != "" {
 		return a.replayBackend()
 	}
@@ -112,14 +112,14 @@ func (a *app) open(name string) (*collect.Backend, error) {
 		return nil, err
 	}
 	if a.backends == nil {
-		a.backends = map[string]*collect.Backend{}
+		a.backends = map[string]*session.Backend{}
 	}
 	a.backends[p.Name] = b
 	return b, nil
 }
 
 // openAgain returns a backend of its own for the profile as it is now.
-func (a *app) openAgain(name string) (*collect.Backend, error) {
+func (a *app) openAgain(name string) (*session.Backend, error) {
 	cfg, err := a.config()
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (a *app) openAgain(name string) (*collect.Backend, error) {
 	return a.openProfile(cfg, p)
 }
 
-func (a *app) openProfile(cfg *profiles.Config, p *profiles.Profile) (*collect.Backend, error) {
+func (a *app) openProfile(cfg *profiles.Config, p *profiles.Profile) (*session.Backend, error) {
 	if err := tools.CheckProfile(p); err != nil {
 		return nil, cfg.Locate(p.Name, err)
 	}
@@ -153,7 +153,7 @@ func (a *app) openProfile(cfg *profiles.Config, p *profiles.Profile) (*collect.B
 	return b, nil
 }
 
-func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*collect.Backend, error) {
+func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*session.Backend, error) {
 	env, err := profiles.HostEnv()
 	if err != nil {
 		return nil, err
@@ -161,8 +161,8 @@ func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*collect.Bac
 	pool := transport.New(transport.Options{Audit: audit, Getenv: a.getenv})
 	a.onExit(func() { _ = pool.Close() })
 	resolver := profiles.NewResolver(env)
-	return &collect.Backend{
-		Profile: p, Connections: collect.ConnectionsOf(pool), Now: time.Now, History: a.historyPath(p.Name),
+	return &session.Backend{
+		Profile: p, Connections: session.ConnectionsOf(pool), Now: time.Now, History: a.historyPath(p.Name),
 		Host: func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error) {
 			return resolveHost(ctx, resolver, p, destination, role)
 		},
@@ -218,7 +218,7 @@ func (a *app) openAudit() (*transport.Audit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed { // a server has given up on the request that asks
-		return nil, collect.Errorf(show.Cancelled, "pvelens is shutting down")
+		return nil, session.Errorf(show.Cancelled, "pvelens is shutting down")
 	}
 	path := a.auditPath()
 	audit := transport.FileAudit(path)

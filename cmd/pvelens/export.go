@@ -14,8 +14,8 @@ import (
 	"text/template"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -144,7 +144,7 @@ func pipeless(s string) string {
 
 // unknown is how a monitoring program is told that there is no answer.
 func (a *app) unknown(err error) int {
-	message := collect.AsError(err).Error()
+	message := session.AsError(err).Error()
 	fmt.Fprintf(a.out, "PVELENS UNKNOWN - %s\n", pipeless(message))
 	fmt.Fprintf(a.err, "pvelens: %s\n", message)
 	return nagiosUnknown

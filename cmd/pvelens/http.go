@@ -19,9 +19,9 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/mcp"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/homelab"
@@ -38,7 +38,7 @@ func (a *app) httpPath() string {
 func (a *app) usableHTTPSettings() (*web.Settings, error) {
 	_, settings, err := a.readHTTPSettings()
 	if err == nil && len(settings.Tokens) == 0 && settings.Issuer == "" {
-		return nil, collect.Errorf(show.Config, "no API tokens in %s", a.httpPath()).WithHint("create one, for example: pvelens token phone page")
+		return nil, session.Errorf(show.Config, "no API tokens in %s", a.httpPath()).WithHint("create one, for example: pvelens token phone page")
 	}
 	return settings, err
 }
@@ -64,7 +64,7 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []toolkit.
 		Reload:    load,
 		Tools:     ts,
 		Version:   version(),
-		For:       collect.ForClient,
+		For:       session.ForClient,
 		Profiles:  served,
 		Timelines: timelines,
 		Call: func(ctx context.Context, t toolkit.Tool, args json.RawMessage) ([]byte, *show.Problem) {
@@ -82,7 +82,7 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []toolkit.
 		ready(door)
 	}
 	if err := door.Serve(ctx, l); err != nil {
-		return collect.Errorf(show.Config, "%s", err).WithHint("see %s", a.httpPath())
+		return session.Errorf(show.Config, "%s", err).WithHint("see %s", a.httpPath())
 	}
 	return nil
 }
@@ -114,7 +114,7 @@ type httpProfiles struct {
 
 // problem does not tell a client where the profiles file is. Without that file, a profile is simply unknown.
 func (h httpProfiles) problem(err error) *show.Problem {
-	e := collect.AsError(err)
+	e := session.AsError(err)
 	if strings.Contains(e.Message, h.path) {
 		if _, statErr := os.Stat(h.path); errors.Is(statErr, fs.ErrNotExist) {
 			return &show.Problem{Code: show.NotFound, Message: "this server has no such profile"}
@@ -157,7 +157,7 @@ func (h httpProfiles) usable(access tools.Access, offered []toolkit.Tool) []tool
 
 func (h httpProfiles) Scan(ctx context.Context, profile string) (*judge.Report, error) {
 	args, _ := json.Marshal(toolkit.Common{Profile: profile})
-	r, err := homelab.ReportTool.Call(collect.ForClient(ctx, "the page"), h.access.Env, args)
+	r, err := homelab.ReportTool.Call(session.ForClient(ctx, "the page"), h.access.Env, args)
 	if err != nil {
 		slog.Warn("scan failed", "profile", profile, "error", err)
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -25,11 +25,11 @@ func TestTheDoor(t *testing.T) {
 	}
 	home := testHome(t)
 	app1 := func(out, errs io.Writer) *app {
-		return &app{stdio: stdio{out: out, err: errs}, profile: "test", backends: map[string]*collect.Backend{"test": backend}, getenv: func(name string) string {
+		return &app{stdio: stdio{out: out, err: errs}, profile: "test", backends: map[string]*session.Backend{"test": backend}, getenv: func(name string) string {
 			return map[string]string{"PVELENS_HOME": home, "XDG_STATE_HOME": home}[name]
 		}}
 	}
-	if err := command(t, app1(io.Discard, io.Discard), "serve", "--http", "127.0.0.1:0"); err == nil || !strings.Contains(collect.AsError(err).Hint, "pvelens token") {
+	if err := command(t, app1(io.Discard, io.Discard), "serve", "--http", "127.0.0.1:0"); err == nil || !strings.Contains(session.AsError(err).Hint, "pvelens token") {
 		t.Errorf("served although nobody has a token: %v", err)
 	}
 	tokens := map[string]string{}

@@ -13,8 +13,8 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 	"pvelens/tools/userinput"
@@ -308,7 +308,7 @@ func (a *app) importProfiles(path string) error {
 }
 
 // openForSetup connects to the hosts of a profile, which need not be saved. Tests replace it.
-var openForSetup = func(a *app, p *profiles.Profile) (*collect.Backend, error) {
+var openForSetup = func(a *app, p *profiles.Profile) (*session.Backend, error) {
 	audit, err := a.openAudit()
 	if err != nil {
 		return nil, err
@@ -361,7 +361,7 @@ func (a *app) findCluster(ctx context.Context, draft *profiles.Setup, path strin
 // adviseWithoutProfile replaces the advice for a timeout, which names settings of a profile
 // that does not exist yet.
 func adviseWithoutProfile(err error) error {
-	failure := *collect.AsError(err)
+	failure := *session.AsError(err)
 	if failure.Code != show.Timeout {
 		return err
 	}

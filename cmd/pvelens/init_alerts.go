@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -73,7 +73,7 @@ func (m *monitorSetup) setUpAlerts(ctx context.Context) error {
 	}
 	inEnvironment, err := notify.Targets("", m.getenv)
 	if err != nil {
-		return collect.Errorf(show.Config, "%s", err)
+		return session.Errorf(show.Config, "%s", err)
 	}
 	unsaved := show.Only(inEnvironment, func(t notify.Target) bool {
 		return !slices.ContainsFunc(before, func(saved notify.Target) bool { return saved.ID() == t.ID() })
@@ -94,7 +94,7 @@ func (m *monitorSetup) setUpAlerts(ctx context.Context) error {
 func (m *monitorSetup) addGivenTargets(ctx context.Context, targets []newTarget) error {
 	for _, t := range targets {
 		if err := m.addTarget(ctx, t); err != nil {
-			return collect.AsError(err).WithHint("that target was not saved; correct it and run: %s", m.again("--notify TARGET"))
+			return session.AsError(err).WithHint("that target was not saved; correct it and run: %s", m.again("--notify TARGET"))
 		}
 	}
 	if m.hasNewTarget && m.share == "" && m.current.Share != shareNames {
@@ -165,7 +165,7 @@ func (m *monitorSetup) tellFailure(err error) error {
 	if err == nil || errors.Is(err, errUnanswered) {
 		return err
 	}
-	m.tell("Not saved: " + collect.AsError(err).Message + ".")
+	m.tell("Not saved: " + session.AsError(err).Message + ".")
 	return nil
 }
 
@@ -193,7 +193,7 @@ func (m *monitorSetup) addTarget(ctx context.Context, t newTarget) error {
 		return err
 	}
 	if err := t.Save(m.expandHome(setting)); err != nil {
-		return collect.Errorf(show.Config, "cannot save the target: %s", err)
+		return session.Errorf(show.Config, "cannot save the target: %s", err)
 	}
 	if m.current.Notify == "" {
 		if err := m.update(profiles.Update{Notify: setting}); err != nil {
@@ -226,7 +226,7 @@ func (m *monitorSetup) notifySetting() (string, error) {
 func (m *monitorSetup) savedTargets() ([]notify.Target, error) {
 	targets, err := notify.Targets(m.expandHome(m.current.Notify), func(string) string { return "" })
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, collect.Errorf(show.Config, "%s", err)
+		return nil, session.Errorf(show.Config, "%s", err)
 	}
 	return targets, nil
 }

@@ -12,7 +12,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/transport"
@@ -33,13 +33,13 @@ const (
 // connectTo gives init a simulated cluster, which obeys the profile as it is at each step. The result
 // lists the probes so far.
 func (c *computer) connectTo(sc fixtures.Scenario) (probes func() string) {
-	var opened []*collect.Env
+	var opened []*session.Env
 	replace(c.t, &hostEnv, func() (profiles.Env, error) { // without the developer's ssh_config
 		env, err := profiles.HostEnv()
 		env.Home, env.SystemConfig, env.SSH = c.dir, c.path("etc/ssh/ssh_config"), ""
 		return env, err
 	})
-	replace(c.t, &openForSetup, func(_ *app, p *profiles.Profile) (*collect.Backend, error) {
+	replace(c.t, &openForSetup, func(_ *app, p *profiles.Profile) (*session.Backend, error) {
 		env := collecttest.Replay(c.t, sc, fixtures.Options{})
 		opened = append(opened, env)
 		b, err := env.Open("")

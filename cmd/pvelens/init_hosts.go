@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -53,7 +53,7 @@ func (a *app) askForNode(ctx context.Context, offered []string) string {
 		switch {
 		case strings.ContainsAny(answer, " \t,"):
 			fmt.Fprintln(a.err, "Enter only one. Any node of a cluster will do.")
-		case answer == "" || err != nil && !collect.Digits(answer):
+		case answer == "" || err != nil && !session.Digits(answer):
 			return answer
 		case 1 <= number && number <= len(offered):
 			return offered[number-1]

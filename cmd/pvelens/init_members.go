@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -171,7 +171,7 @@ func (a *app) offerMembers(ctx context.Context, p *profiles.Profile, missing []s
 		fmt.Fprintf(a.out, "Added %s to %s\n", show.Few(names), path)
 	}
 	if left := len(missing) - len(names); left > 0 {
-		return collect.Errorf(show.HostUnreachable, "%s could not be added", show.Many(left, "node")).
+		return session.Errorf(show.HostUnreachable, "%s could not be added", show.Many(left, "node")).
 			WithHint("take the step above and run init again, or edit `nodes` in %s", path)
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -29,7 +29,7 @@ func TestInitAddsNewMembersAndKeepsEdits(t *testing.T) {
 		{fixtures.Homelab(), "pve1", "  \"pve2\",\n", true},
 		{fixtures.HomelabOnline(), "elsewhere", "", true},
 	} {
-		openForSetup = func(_ *app, p *profiles.Profile) (*collect.Backend, error) {
+		openForSetup = func(_ *app, p *profiles.Profile) (*session.Backend, error) {
 			sc := tt.cluster
 			sc.Machines = show.Only(sc.Machines, func(m fixtures.Machine) bool { return slices.Contains(p.Nodes, m.Name) })
 			return collecttest.Replay(t, sc, fixtures.Options{}).Open("")

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -137,7 +137,7 @@ func (m *monitorSetup) takeSteps(ctx context.Context) error {
 		err := step(ctx)
 		switch isUnanswered := errors.Is(err, errUnanswered); {
 		case ctx.Err() != nil, isUnanswered && (m.asks || m.assistant && !m.probe):
-			return collect.Errorf(show.Cancelled, "the setup is not finished, but your choices so far are saved").WithHint("to continue, run: %s", m.again(""))
+			return session.Errorf(show.Cancelled, "the setup is not finished, but your choices so far are saved").WithHint("to continue, run: %s", m.again(""))
 		case err != nil && !isUnanswered: // flags take effect without any answer
 			return err
 		case m.wantsOnlyReports:

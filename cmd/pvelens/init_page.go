@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 	"pvelens/tools/web"
@@ -68,7 +68,7 @@ func (m *monitorSetup) setUpPage(s *service) (*pageAccess, error) {
 		}
 		if settings.Cert == own.certificate {
 			if access.fingerprint, err = own.ensure(host); err != nil {
-				return "", collect.Errorf(show.Config, "cannot create the page's certificate: %s", err)
+				return "", session.Errorf(show.Config, "cannot create the page's certificate: %s", err)
 			}
 		}
 		access.url = pageURL(settings, host, port, access)
@@ -76,7 +76,7 @@ func (m *monitorSetup) setUpPage(s *service) (*pageAccess, error) {
 			access.token = t.Token
 			return text, nil
 		} else if t != nil {
-			return "", collect.Errorf(show.Config, "the token named %s lacks the scope page", pageTokenName).WithHint("pvelens token revoke %s", pageTokenName)
+			return "", session.Errorf(show.Config, "the token named %s lacks the scope page", pageTokenName).WithHint("pvelens token revoke %s", pageTokenName)
 		}
 		var lines string
 		access.token, lines, err = web.Token{Scopes: []string{web.Page}}.Generate(pageTokenName)

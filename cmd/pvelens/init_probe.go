@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -20,7 +20,7 @@ func (m *monitorSetup) findNetworks(ctx context.Context) error {
 		return nil
 	}
 	noPeers := func(_, _ string) []string { return nil }
-	found, err := setup.Discover(ctx, m.current.Nodes, noPeers, func([]string) (*collect.Backend, error) { return openForSetup(m.app, m.current) })
+	found, err := setup.Discover(ctx, m.current.Nodes, noPeers, func([]string) (*session.Backend, error) { return openForSetup(m.app, m.current) })
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (m *monitorSetup) findWatchable(ctx context.Context) error {
 		return err
 	}
 	if m.found, err = setup.DiscoverWatchable(ctx, backend); err != nil && ctx.Err() == nil {
-		m.introduce("They could not be read: " + show.Sentence(show.Clean(collect.AsError(err).Message)))
+		m.introduce("They could not be read: " + show.Sentence(show.Clean(session.AsError(err).Message)))
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -59,7 +59,7 @@ func (a *app) allowPrograms(path string, p *profiles.Profile) error {
 
 // adviseOnPrograms replaces the advice to edit a profile, which may not exist, with the flag.
 func adviseOnPrograms(err error, refused string) error {
-	failure := *collect.AsError(err)
+	failure := *session.AsError(err)
 	if refused == "" || failure.Code != show.Config {
 		return err
 	}

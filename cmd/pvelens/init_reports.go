@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -26,7 +26,7 @@ func (m *monitorSetup) setUpReports(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
-		m.introduce("They could not be read: " + show.Sentence(show.Clean(collect.AsError(err).Message)))
+		m.introduce("They could not be read: " + show.Sentence(show.Clean(session.AsError(err).Message)))
 		return nil
 	}
 	m.outcome.reports = &found

@@ -12,7 +12,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -82,7 +82,7 @@ func TestInitAsksForNoRangeThatAGuestServes(t *testing.T) {
 func TestInitCallsNoSetupCompleteThatReadsNothing(t *testing.T) {
 	c := newComputer(t, watchedProfile, true)
 	c.connectTo(usualHomelab(t))
-	openForSetup = func(*app, *profiles.Profile) (*collect.Backend, error) {
+	openForSetup = func(*app, *profiles.Profile) (*session.Backend, error) {
 		return collecttest.Replay(t, usualHomelab(t), fixtures.Options{Spoil: func(context.Context, string, allowlist.Command, fixtures.Answer) fixtures.Answer {
 			return fixtures.Answer{Exit: 1}
 		}}).Open("")

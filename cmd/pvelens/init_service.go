@@ -11,8 +11,9 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/desktop"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -59,7 +60,7 @@ func (m *monitorSetup) setUpService(ctx context.Context) error {
 	case starts:
 		text, commands := s.manualStart()
 		m.tell(text, commands...)
-		return collect.Errorf(show.Unsupported, "the service was not started, because this computer does not run systemd")
+		return session.Errorf(show.Unsupported, "the service was not started, because this computer does not run systemd")
 	case hasSystemd:
 		o.headline = show.Either(s.installed == "", "The monitor was not started. To start it:", "The service was left as it is. To restart it with these settings:")
 		o.commands = []string{m.again(show.Join(" ", "--service", show.If(servesPage, "--http "+shellWord(s.address))))}
@@ -155,7 +156,7 @@ func (m *monitorSetup) warnOfProxy(s *service) {
 // checkUnattendedLogin fails if a host admits this user only through the session's SSH agent.
 func (m *monitorSetup) checkUnattendedLogin(ctx context.Context) error {
 	if m.current.Transport == "controlmaster" {
-		return collect.Errorf(show.Config, `a service cannot rely on transport = "controlmaster", which needs your own open connection`).
+		return session.Errorf(show.Config, `a service cannot rely on transport = "controlmaster", which needs your own open connection`).
 			WithHint("give the monitor a profile with a key of its own")
 	}
 	refusing, err := m.hostsThatNeedTheAgent(ctx)
@@ -171,7 +172,7 @@ func (m *monitorSetup) checkUnattendedLogin(ctx context.Context) error {
 		}
 	}
 	m.tell("A service has no SSH agent. Give it a key without a passphrase:", append(commands, m.again(shellLine([]string{"-i", key})))...)
-	return collect.Errorf(show.AuthFailed, "the monitor was not started, because the login to %s fails without the SSH agent",
+	return session.Errorf(show.AuthFailed, "the monitor was not started, because the login to %s fails without the SSH agent",
 		show.Few(show.Each(refusing, func(h *transport.Host) string { return h.Target.Name })))
 }
 
@@ -221,26 +222,26 @@ func (a *app) refusingHosts(ctx context.Context, p *profiles.Profile) ([]*transp
 	if err != nil {
 		return nil, err
 	}
-	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }}
+	env := &session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }}
 	fleet, err := env.Fleet("")
 	if err != nil {
 		return nil, err
 	}
-	s := &collect.Session{Fleet: fleet, Env: env, Tool: "init", Caller: ctx}
+	s := &session.Session{Fleet: fleet, Env: env, Tool: "init", Caller: ctx}
 	s.Ctx, s.Cancel = context.WithTimeout(ctx, p.Deadline)
 	defer s.Close()
 	entries := slices.Concat(fleet.Nodes, fleet.Dockers, fleet.BackupServers)
 	if p.Allow == string(allowlist.Guests) {
 		for _, vm := range p.VMs {
-			entries = append(entries, &collect.Entry{Dest: vm.Destination, Role: allowlist.VM, VM: &vm})
+			entries = append(entries, &session.Entry{Dest: vm.Destination, Role: allowlist.VM, VM: &vm})
 		}
 	}
-	refusing := collect.Each(entries, func(e *collect.Entry) *transport.Host {
+	refusing := concurrent.Each(entries, func(e *session.Entry) *transport.Host {
 		host, err := s.HostOf(s.Ctx, e)
 		if err != nil {
 			return nil // the monitor reports such failures, which no key would change
 		}
-		if _, err := s.Exec(s.Ctx, e, "probe"); err == nil || collect.AsError(err).Code != show.AuthFailed {
+		if _, err := s.Exec(s.Ctx, e, "probe"); err == nil || session.AsError(err).Code != show.AuthFailed {
 			return nil
 		}
 		return host

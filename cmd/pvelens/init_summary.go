@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 	"pvelens/tools/topics/status"
@@ -49,12 +49,12 @@ func (m *monitorSetup) scanOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	env.Open = func(string) (*collect.Backend, error) { return openForSetup(m.app, m.current) }
+	env.Open = func(string) (*session.Backend, error) { return openForSetup(m.app, m.current) }
 	r, err := m.answerFrom(ctx, env, status.StatusTool)
 	if err == nil {
 		m.outcome.status = r.(*judge.Status)
 	} else if ctx.Err() == nil {
-		m.warn("The scan failed: " + show.Sentence(collect.AsError(err).Message) + " To see why, run: pvelens doctor")
+		m.warn("The scan failed: " + show.Sentence(session.AsError(err).Message) + " To see why, run: pvelens doctor")
 	}
 	return nil
 }

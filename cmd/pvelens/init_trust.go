@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -83,7 +83,7 @@ func (m *memberSearch) offerKeys(ctx context.Context, found *setup.Discovery) er
 }
 
 func (m *memberSearch) connect(ctx context.Context, knownHosts string, peers func(seed, host string) []string) (*setup.Discovery, error) {
-	return setup.Discover(ctx, m.profile.Nodes, peers, func(nodes []string) (*collect.Backend, error) {
+	return setup.Discover(ctx, m.profile.Nodes, peers, func(nodes []string) (*session.Backend, error) {
 		candidate := *m.profile
 		candidate.Nodes, candidate.KnownHosts = nodes, knownHosts
 		return openForSetup(m.app, &candidate)

@@ -8,7 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
 )
@@ -62,7 +62,7 @@ func (m *monitorSetup) setUpVMs(ctx context.Context) error {
 	chosen, err := m.chooseVMs(ctx, found)
 	for _, vm := range chosen {
 		if err := m.addVM(ctx, backend, vm); err != nil && ctx.Err() == nil {
-			bad := collect.AsError(err)
+			bad := session.AsError(err)
 			m.tell(show.CleanError(bad.Message))
 			if bad.Hint != "" {
 				m.tell("Fix: " + show.CleanError(bad.Hint))
@@ -123,13 +123,13 @@ func typedVMs(typed string, proposed []setup.FoundVM) (chosen []profiles.VM, ok 
 }
 
 // addVM saves a destination only if it works.
-func (m *monitorSetup) addVM(ctx context.Context, backend *collect.Backend, vm profiles.VM) error {
+func (m *monitorSetup) addVM(ctx context.Context, backend *session.Backend, vm profiles.VM) error {
 	verified, err := setup.VerifyVM(ctx, backend, vm)
 	if err == nil {
 		err = m.update(profiles.Update{VMs: []profiles.VM{verified.VM}})
 	}
 	if err != nil {
-		return collect.Wrapf(err, "%s was not saved for VM %s", vm.Destination, vm.Key())
+		return session.Wrapf(err, "%s was not saved for VM %s", vm.Destination, vm.Key())
 	}
 	means := map[allowlist.Become]string{allowlist.Sudo: ", with sudo", allowlist.ViaGate: ", through its gate"}
 	m.tell(verified.Label + " is read over SSH to " + vm.Destination + means[allowlist.Become(verified.Become)] + ".")

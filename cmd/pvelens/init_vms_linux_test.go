@@ -16,7 +16,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/transport"
 )
 
@@ -49,7 +49,7 @@ func newVMOwner(t *testing.T, settings, sshConfig string, knownHosts ...string) 
 	return o
 }
 
-func (o *vmOwner) open(a *app, p *profiles.Profile) (*collect.Backend, error) {
+func (o *vmOwner) open(a *app, p *profiles.Profile) (*session.Backend, error) {
 	cluster, nodes := fixtures.HomelabOnline(), map[string]fixtures.Source{}
 	for _, m := range cluster.Machines {
 		nodes[m.Name] = fixtures.Living(m)
@@ -59,7 +59,7 @@ func (o *vmOwner) open(a *app, p *profiles.Profile) (*collect.Backend, error) {
 		return nil, err
 	}
 	b.Now, b.History, p.Probe = func() time.Time { return cluster.Clock }, "", false
-	b.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
+	b.Connections = session.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
 		if h.VMID != 0 {
 			return o.answer(h, c)
 		}
@@ -207,7 +207,7 @@ func TestDoctorSaysHowEachVMIsRead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o.backends = map[string]*collect.Backend{"home": backend}
+		o.backends = map[string]*session.Backend{"home": backend}
 		if out := o.run("doctor", "--resolve-only"); len(o.logins) > 0 || strings.Contains(out, "box (VM)") != (tt.settings != "") {
 			t.Errorf("--resolve-only: logins %q\n%s", o.logins, out)
 		}

@@ -20,8 +20,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -118,7 +118,7 @@ var auditTool = *toolkit.Named(tools.All(), "config_audit")
 
 const wholeAudit = `{"deep":true,"detail":"detailed"}`
 
-func (in *injection) call(ctx context.Context, env *collect.Env, tool toolkit.Tool, args string) show.Tabler {
+func (in *injection) call(ctx context.Context, env *session.Env, tool toolkit.Tool, args string) show.Tabler {
 	r, err := tool.Call(ctx, env, json.RawMessage(args))
 	in.check(err)
 	return r
@@ -238,7 +238,7 @@ func (in *injection) attack(sc fixtures.Scenario, value, text string) bool {
 }
 
 // plans collects the steps before a reboot and an evacuation, which repeat the commands of boot risks.
-func (in *injection) plans(env *collect.Env, node string) {
+func (in *injection) plans(env *session.Env, node string) {
 	for _, tool := range []toolkit.Tool{nodes.RebootTool, *toolkit.Named(tools.All(), "plan_node_evacuation")} {
 		plan := in.call(in.t.Context(), env, tool, `{"node":"`+node+`"}`)
 		known := len(in.lines[onTerminal])

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/addresses"
 	"pvelens/tools/userinput"
@@ -53,7 +53,7 @@ func (a *app) ipCommand(c *cobra.Command) {
 			return usage("-o pct takes the address as an argument").WithHint("try %s", a.commandLine("ip", "ADDRESS", "-o", "pct"))
 		case text == "":
 			return a.runTool(c, search, "network", nil)
-		case len(args) < len(words) && collect.Digits(text) && !c.Flags().Changed("count"):
+		case len(args) < len(words) && session.Digits(text) && !c.Flags().Changed("count"):
 			return a.runTool(c, search, "count", args)
 		case networkErr == nil && (isSearch || addressErr != nil || namesNetwork(address, network)), profiles.NamesRange(text):
 			return a.runTool(c, search, "network", args)
@@ -68,7 +68,7 @@ func (a *app) ipCommand(c *cobra.Command) {
 		}
 		err := a.runTool(c, addresses.MachineAddressTool, "name", args)
 		if isNotFound(err) && lastNumbers.MatchString(text) { // a guest could have had that name
-			return collect.AsError(err).WithHint(rangeHint)
+			return session.AsError(err).WithHint(rangeHint)
 		}
 		return err
 	}

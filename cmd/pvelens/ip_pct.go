@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/addresses"
 )
@@ -11,12 +11,12 @@ import (
 // pctArguments returns a line for each free address of a search.
 func pctArguments(list *addresses.FreeList) (lines []string, err error) {
 	if list.VMIDsUsedUp {
-		return nil, collect.Errorf(show.NotFound, "too few VMIDs are free in the datacenter's range").WithHint("widen it under Datacenter → Options")
+		return nil, session.Errorf(show.NotFound, "too few VMIDs are free in the datacenter's range").WithHint("widen it under Datacenter → Options")
 	}
 	for _, guest := range list.NewGuests {
 		network, ok := guest.PctNetwork()
 		if !ok {
-			return nil, collect.Errorf(show.NotFound, "the network of %s is on no bridge that a guest could join", guest.Address).
+			return nil, session.Errorf(show.NotFound, "the network of %s is on no bridge that a guest could join", guest.Address).
 				WithHint("`pvelens ip --quiet` prints only the address")
 		}
 		lines = append(lines, fmt.Sprint(guest.VMID, " ", network))

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -43,7 +43,7 @@ func (l *realLab) probeAll(t *testing.T, ports []netip.AddrPort) []recordedProbe
 			})
 		}
 	}
-	probes := collect.Each(requests, func(r transport.ProbeRequest) recordedProbe {
+	probes := concurrent.Each(requests, func(r transport.ProbeRequest) recordedProbe {
 		target, refusal := pool.CheckProbe(profile, r)
 		result, err := pool.Probe(t.Context(), target)
 		if err := cmp.Or(refusal, err); err != nil {
@@ -56,7 +56,7 @@ func (l *realLab) probeAll(t *testing.T, ports []netip.AddrPort) []recordedProbe
 	for line := range strings.Lines(l.outputOf(t, "names.sh")) {
 		names = append(names, strings.TrimSpace(line))
 	}
-	return append(probes, collect.Each(names, func(name string) recordedProbe {
+	return append(probes, concurrent.Each(names, func(name string) recordedProbe {
 		found, err := pool.LookUp(t.Context(), profile, name)
 		response := strings.Join(show.Each(found, func(a netip.Addr) string { return a.Unmap().String() }), " ")
 		if failure, ok := errors.AsType[*net.DNSError](err); ok {

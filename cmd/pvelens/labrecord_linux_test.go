@@ -17,7 +17,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/show"
 )
 
@@ -66,7 +66,7 @@ func (l *realLab) record(t *testing.T, faults []string, grace time.Duration) {
 	l.clock.waited = grace
 	queries := append(show.Each(faults, func(fault string) string { return "why " + truth.url(t, fault) }), "watch", "status --deep")
 	l.recordPhase(t, round, duringFaults, append(ports, l.webPorts(t)...), func() {
-		screens := collect.Each(queries, func(query string) string {
+		screens := concurrent.Each(queries, func(query string) string {
 			screen, _ := l.pvelens(t, copyHistory(t, state), "full", strings.Fields(query))
 			return "$ pvelens " + query + "\n" + screen
 		})
@@ -84,7 +84,7 @@ func (l *realLab) recordPhase(t *testing.T, round *recordedRound, phase labPhase
 	r := &labRecorder{lab: l, outputs: map[string]func() (recordedOutput, bool){}}
 	readAll := func(reads []labRead) {
 		slots := make(chan struct{}, 8)
-		collect.Each(reads, func(read labRead) bool {
+		concurrent.Each(reads, func(read labRead) bool {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 			_, ok := read.assemble(r.reader(t.Context()))

@@ -23,10 +23,10 @@ import (
 	"github.com/spf13/cobra"
 
 	_ "pvelens/cmd/pvelens/heap" // tunes the garbage collector
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
 	"pvelens/tools/model/column"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -100,7 +100,7 @@ type app struct {
 	preface          string       // says what a result is about, if that is not what was named
 	holdsEmptySearch bool         // see emptySearch
 	mostWorkloads    uint         // the limit of `top containers`; 0 is none
-	lastEnv          atomic.Pointer[collect.Env]
+	lastEnv          atomic.Pointer[session.Env]
 
 	flagCompletions []func() // see completeFlag
 
@@ -115,7 +115,7 @@ type app struct {
 	mu        sync.Mutex
 	close     []func()
 	closed    bool                        // shutdown has run
-	backends  map[string]*collect.Backend // by the profile's own name
+	backends  map[string]*session.Backend // by the profile's own name
 	addresses *notify.AddressBook
 }
 
@@ -133,7 +133,7 @@ func (a *app) runLine(ctx context.Context, args []string) (code int) {
 	defer func() {
 		// A monitoring program would take Go's own exit status 2 for CRITICAL.
 		if p := recover(); p != nil {
-			code = fail(collect.Errorf(show.Internal, "internal error: %v", p))
+			code = fail(session.Errorf(show.Internal, "internal error: %v", p))
 		}
 	}()
 	args = show.Each(args, a.forWindows)
@@ -226,14 +226,14 @@ func (a *app) completeFlag(c *cobra.Command, flag string, complete cobra.Complet
 }
 
 // usage is a mistake on the command line.
-func usage(format string, args ...any) *collect.Error {
-	return collect.Errorf(show.InvalidArgument, format, args...)
+func usage(format string, args ...any) *session.Error {
+	return session.Errorf(show.InvalidArgument, format, args...)
 }
 
 // fail prints an error as one line, or as JSON too, and returns the exit status.
 func (a *app) fail(err error) int {
 	err = a.withRetypedChoices(err)
-	e := *collect.AsError(err)
+	e := *session.AsError(err)
 	e.Message = show.Clip(e.Message, show.MaxError) // it may repeat a word of any length
 	spoken := e
 	spoken.Hint = asCommands(e.Hint)

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/homelab"
 	"pvelens/tools/web"
@@ -30,7 +30,7 @@ func (a *app) mapCommand(c *cobra.Command) {
 		r := answer.(*judge.Report)
 		path, err := saveMap(r, filepath.Join(filepath.Dir(a.auditPath()), "maps"))
 		if err != nil {
-			return collect.Errorf(show.Config, "cannot save the map: %s", err).WithHint("try %s", a.commandLine("report", "homelab.html"))
+			return session.Errorf(show.Config, "cannot save the map: %s", err).WithHint("try %s", a.commandLine("report", "homelab.html"))
 		}
 		if !r.Complete {
 			a.code = exitIncomplete

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -179,7 +179,7 @@ func (a *app) respelled(c *cobra.Command, flag string, args []string) []suggesti
 	switch {
 	case own != "":
 		return []suggestion{a.retyped(typed, "--"+strings.Replace(own, "status", "state", 1), choice)}
-	case isPeriod && collect.Digits(value) && slices.Contains(usable, "since"):
+	case isPeriod && session.Digits(value) && slices.Contains(usable, "since"):
 		return []suggestion{a.commandLine(slices.Concat(strings.Fields(commandPath(c)), args, []string{"--since", value + flag[:1]})...)}
 	case slices.Contains(outputsOf(c), flag):
 		return []suggestion{a.retyped(typed, "-o", flag)}

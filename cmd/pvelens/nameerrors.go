@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/find"
 	"pvelens/tools/userinput"
@@ -35,15 +35,15 @@ func (n namedCommand) otherKind(chain []find.Referent, args []string, failure er
 		failure = n.noSuchThing(args[n.at], failure)
 	case n.asksAbout != "":
 	case !slices.Contains(kindsOf(n.c), chain[0].Kind): // the tool took the name for another kind
-		failure = collect.Errorf(collect.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
+		failure = session.Errorf(session.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
 	}
 	return propose(failure, describe(chain), meant...)
 }
 
 // noSuchThing rewords the failure of a command that asks about one kind of thing.
-func (n namedCommand) noSuchThing(name string, failure error) *collect.Error {
+func (n namedCommand) noSuchThing(name string, failure error) *session.Error {
 	noun := cmp.Or(map[userinput.GuestType]string{userinput.LXC: "CT", userinput.QEMU: "VM"}[n.guestType()], string(n.asksAbout))
-	return collect.Errorf(collect.AsError(failure).Code, "no %s called %s was found", noun, show.Quote(name))
+	return session.Errorf(session.AsError(failure).Code, "no %s called %s was found", noun, show.Quote(name))
 }
 
 // unknownName adds a command that works to the error for a name that nothing has.
@@ -60,14 +60,14 @@ func (n namedCommand) unknownName(args []string, failure error) error {
 		return propose(failure, "", n.titled(n.c, "find", bare)) // something else may have its name
 	}
 	near := show.Near(name, n.seen(n.c))
-	if len(near) == 1 && !strings.EqualFold(near[0], name) && !collect.Digits(name) {
+	if len(near) == 1 && !strings.EqualFold(near[0], name) && !session.Digits(name) {
 		if n.takes(entry{c: n.c}, near[0]) {
 			corrected := func(name string) suggestion { return n.titled(n.c, n.c.Name(), n.withName(args, name)...) }
 			return propose(failure, "", n.forEachGuest(n.c, near[0], corrected)...)
 		}
 		return propose(failure, "", n.showLines(n.c, near[0])...)
 	}
-	e := collect.AsError(failure)
+	e := session.AsError(failure)
 	hasCommand := strings.Contains(asCommands(e.Hint), "`pvelens ")
 	meant := n.suggestions(n.c, []string{name}, inDescription)
 	isWord := len(meant) > 0 && n.slot != "port" && !slices.Contains(n.seen(n.c), name)
@@ -102,7 +102,7 @@ func (n namedCommand) invalidArgument(err error) error {
 			return propose(err, "", including(n.suggestions(n.c, []string{value}, asValue), n.titled(n.c, n.c.Name()))...)
 		}
 	}
-	hasAdvice := collect.AsError(err).Hint != "" && n.withoutName == ""
+	hasAdvice := session.AsError(err).Hint != "" && n.withoutName == ""
 	if hasAdvice || !needsName(n.c) || n.given(n.slot) {
 		return err
 	}
@@ -112,9 +112,9 @@ func (n namedCommand) invalidArgument(err error) error {
 		example = n.titled(n.c, n.c.Name(), n.seen(n.c, kinds[0])[0])
 	}
 	if n.withoutName != "" {
-		return collect.AsError(err).WithHint("for example, %s. %s shows which need a %s", example, n.commandLine(n.withoutName), n.c.Name())
+		return session.AsError(err).WithHint("for example, %s. %s shows which need a %s", example, n.commandLine(n.withoutName), n.c.Name())
 	}
-	return collect.AsError(err).WithHint("for example, %s", example)
+	return session.AsError(err).WithHint("for example, %s", example)
 }
 
 // checkTopic looks up a first argument that should be a topic.

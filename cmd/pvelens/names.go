@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/containers"
 	"pvelens/tools/topics/find"
@@ -158,7 +158,7 @@ func selectorOf(chain []find.Referent) string {
 
 // qualified puts its kind before a name, unless the spelling already has one.
 func qualified(kind userinput.Kind, name string) string {
-	if strings.Contains(name, "/") || kind == userinput.KindGuest && !collect.Digits(name) && selectsMachine(name) {
+	if strings.Contains(name, "/") || kind == userinput.KindGuest && !session.Digits(name) && selectsMachine(name) {
 		return name
 	}
 	return string(kind) + "/" + name
@@ -188,17 +188,17 @@ func (n namedCommand) resolve(name string) ([]find.Referent, error) {
 	return find.Resolve(n.c.Context(), env, n.profile, name)
 }
 
-func hasCode(err error, code show.Code) bool { return err != nil && collect.AsError(err).Code == code }
+func hasCode(err error, code show.Code) bool { return err != nil && session.AsError(err).Code == code }
 
 // isNotFound also holds for a name that only a stopped Docker could have.
 func isNotFound(err error) bool {
-	return hasCode(err, show.NotFound) || hasCode(err, show.Unsupported) && collect.AsError(err).Sought.Name != ""
+	return hasCode(err, show.NotFound) || hasCode(err, show.Unsupported) && session.AsError(err).Sought.Name != ""
 }
 
 // isFate reports whether an error says what has become of a thing that an earlier call saw.
 func isFate(err error) bool {
 	fates := []show.Cause{show.CauseGone, show.CauseDockerStopped, show.CauseOnlyRemembered}
-	return slices.Contains(fates, collect.CauseOf(err)) && collect.AsError(err).Sought.Name == ""
+	return slices.Contains(fates, session.CauseOf(err)) && session.AsError(err).Sought.Name == ""
 }
 
 // An emptySearch is the result of a search that found nothing, which has not been printed yet.
@@ -242,7 +242,7 @@ func (n namedCommand) answerAsTyped(args []string) error {
 	switch {
 	case choicesOf(err) != nil:
 	case isFate(err) && (n.resolvesNames || n.describesOne || n.asksAbout != ""):
-	case isNotFound(err) && n.resolvesNames && !n.fewSpellings, isNotFound(err) && n.takesClosest && collect.AsError(err).Sought.Name != "":
+	case isNotFound(err) && n.resolvesNames && !n.fewSpellings, isNotFound(err) && n.takesClosest && session.AsError(err).Sought.Name != "":
 		return n.unknownName(args, err) // its tool has searched every kind
 	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
 		return n.reinterpret(args, err)
@@ -314,8 +314,8 @@ func (n namedCommand) reinterpret(args []string, failure error) error {
 	case !isNotFound(err):
 		return err
 	case len(args) == 1:
-		second := collect.AsError(err)
-		failure = collect.Errorf(show.NotFound, "%s, and %s", collect.AsError(failure).Message, second.Message).WithHint("%s", second.Hint)
+		second := session.AsError(err)
+		failure = session.Errorf(show.NotFound, "%s, and %s", session.AsError(failure).Message, second.Message).WithHint("%s", second.Hint)
 	}
 	flag, value := choiceNamed(n.c, args[n.at])
 	if flag != "" && len(args) == 1 {
@@ -385,10 +385,10 @@ func (n namedCommand) hasWrongForm(name string) bool {
 	case n.slot == "network":
 		return !strings.Contains(name, "/")
 	}
-	return n.slot == "port" && !collect.Digits(name)
+	return n.slot == "port" && !session.Digits(name)
 }
 
-var errNotTaken error = collect.Errorf(show.NotFound, "the command does not take such a name")
+var errNotTaken error = session.Errorf(show.NotFound, "the command does not take such a name")
 
 // with runs the command with one more flag.
 func (n namedCommand) with(flag, value string, args []string) error {
@@ -402,7 +402,7 @@ func (n namedCommand) with(flag, value string, args []string) error {
 
 // search takes the arguments for what selects rows. A number is a mistyped VMID instead.
 func (n namedCommand) search(args []string) error {
-	if n.searchFlag == "" || collect.Digits(args[0]) {
+	if n.searchFlag == "" || session.Digits(args[0]) {
 		return errNotTaken
 	}
 	if len(args) == 2 { // the machine may come second
@@ -430,7 +430,7 @@ func (n namedCommand) namesMachine(word string) bool {
 // A screen that is about something else than the name says so first.
 func (n namedCommand) about(chain []find.Referent, args []string) error {
 	thing, name := chain[0], args[n.at]
-	isGuess := thing.IsGuess || collect.Digits(name) && !isMachine(thing.Kind) // a VMID that is also a port
+	isGuess := thing.IsGuess || session.Digits(name) && !isMachine(thing.Kind) // a VMID that is also a port
 	if isGuess && (n.asksAbout != "" || !n.printsScreen()) {
 		return errNotTaken
 	}

@@ -16,7 +16,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/configuration"
 )
@@ -304,7 +304,7 @@ func TestPauseOffersTheGuestOfAStackOrContainer(t *testing.T) {
 		a := in.app(io.Discard)
 		a.args = []string{"pause", name, "--for", "1h"}
 		err := command(t, a, a.args...)
-		if want := "`pvelens pause " + guest + " --for 1h`"; !isNotFound(err) || !strings.Contains(collect.AsError(err).Hint, want) {
+		if want := "`pvelens pause " + guest + " --for 1h`"; !isNotFound(err) || !strings.Contains(session.AsError(err).Hint, want) {
 			t.Errorf("%s: want %s, got %v", name, want, err)
 		}
 		assertContainsAll(t, in.run("pause", guest, "--for", "1h"), guest+" (")

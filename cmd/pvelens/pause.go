@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 	"pvelens/tools/userinput"
@@ -78,7 +78,7 @@ func (a *app) offerMachine(c *cobra.Command, args []string, failure error) error
 }
 
 // changePauses replaces the pause of a name. With a length of 0, it ends that one, or all without a name.
-func changePauses(f *collect.Fleet, name string, length time.Duration) error {
+func changePauses(f *session.Fleet, name string, length time.Duration) error {
 	folder, now := history.Folder(f.History), f.Now()
 	named, err := watch.PausesFor(f, name)
 	if err != nil {
@@ -97,7 +97,7 @@ func changePauses(f *collect.Fleet, name string, length time.Duration) error {
 		return all
 	})
 	if err != nil {
-		return collect.Errorf(show.Config, "%s", err)
+		return session.Errorf(show.Config, "%s", err)
 	}
 	return nil
 }
@@ -111,19 +111,19 @@ type recurringPause struct {
 	Problem string    `json:"problem,omitempty"`
 }
 
-func describeRecurring(f *collect.Fleet, p profiles.Pause) recurringPause {
+func describeRecurring(f *session.Fleet, p profiles.Pause) recurringPause {
 	named, err := watch.PausesFor(f, p.Name)
 	if err != nil {
-		return recurringPause{Label: p.Name, Schedule: p.Schedule, Problem: show.Join("; ", collect.AsError(err).Message, collect.AsError(err).Hint)}
+		return recurringPause{Label: p.Name, Schedule: p.Schedule, Problem: show.Join("; ", session.AsError(err).Message, session.AsError(err).Hint)}
 	}
 	until, _ := p.Until(f.Now().Local())
 	return recurringPause{Label: show.Few(show.Each(named, func(p history.Pause) string { return p.Label })), Schedule: p.Schedule, Until: until}
 }
 
-func (a *app) showPauses(f *collect.Fleet) error {
+func (a *app) showPauses(f *session.Fleet) error {
 	all, err := history.Folder(f.History).Pauses(f.Now())
 	if err != nil {
-		return collect.Errorf(show.Config, "%s", err)
+		return session.Errorf(show.Config, "%s", err)
 	}
 	recurring := show.Each(f.Profile.Pauses, func(p profiles.Pause) recurringPause { return describeRecurring(f, p) })
 	if a.json {

@@ -25,9 +25,9 @@ import (
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording"
 	"pvelens/tools/recording/replay"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/backups"
@@ -85,7 +85,7 @@ func (a *app) recordCommand(c *cobra.Command) {
 }
 
 // holds says what is in a recording, and what is not.
-func holds(env *collect.Env, change func(string) string, names bool) string {
+func holds(env *session.Env, change func(string) string, names bool) string {
 	if names {
 		return "It contains real names and addresses, but no passwords or keys."
 	}
@@ -101,7 +101,7 @@ func holds(env *collect.Env, change func(string) string, names bool) string {
 
 // askEverything asks each question that needs no arguments, and those about guests and
 // nodes.
-func (a *app) askEverything(ctx context.Context, env *collect.Env, vmids []string) error {
+func (a *app) askEverything(ctx context.Context, env *session.Env, vmids []string) error {
 	defer a.clearProgress()
 	var failed error
 	answered := false
@@ -203,7 +203,7 @@ type recorder struct {
 	known sync.Map
 }
 
-func (r *recorder) record(h *transport.Host, c allowlist.Command, send collect.Send) (transport.Result, error) {
+func (r *recorder) record(h *transport.Host, c allowlist.Command, send session.Send) (transport.Result, error) {
 	line := h.Target.Name + " " + c.Wire(h.Become) // with other rights it answers otherwise
 	if res, ok := r.known.Load(line); ok {
 		return res.(transport.Result), nil
@@ -212,7 +212,7 @@ func (r *recorder) record(h *transport.Host, c allowlist.Command, send collect.S
 	a := recording.Answer{Stdout: res.Stdout, Stderr: res.Stderr, Exit: res.Exit}
 	switch {
 	case err != nil:
-		bad, refused := collect.AsError(err), (*allowlist.Refusal)(nil)
+		bad, refused := session.AsError(err), (*allowlist.Refusal)(nil)
 		if errors.As(err, &refused) || bad.Code == show.Cancelled || errors.Is(err, transport.ErrNotRecorded) {
 			return res, err
 		}
@@ -246,7 +246,7 @@ var notLabel = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
 
 // text is the archive, with the number of its machines. A node is called there as it
 // calls itself.
-func (r *recorder) text(f *collect.Fleet, filter recording.Filter, names bool) ([]byte, int) {
+func (r *recorder) text(f *session.Fleet, filter recording.Filter, names bool) ([]byte, int) {
 	change := filter.Text
 	s := settings{Thresholds: f.Profile.Thresholds, Allow: f.Profile.Allow, Become: f.Profile.Become, Root: map[string]bool{}}
 	s.SSHVMs = f.VMsReadOverSSH()
@@ -306,7 +306,7 @@ func (a *app) checkReplay(c *cobra.Command, _ []string) error {
 }
 
 // replayBackend opens a recording, which may be anybody's. Nothing is dialled.
-func (a *app) replayBackend() (*collect.Backend, error) {
+func (a *app) replayBackend() (*session.Backend, error) {
 	bad := func(err error) error {
 		return usage("the recording cannot be used: %s", show.CleanError(err.Error())).WithHint("its first line names the version of pvelens that made it")
 	}

@@ -13,8 +13,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -53,7 +53,7 @@ func TestARecordingKeepsReservedAddresses(t *testing.T) {
 	home := testHome(t)
 	run := func(words ...string) string {
 		var out bytes.Buffer
-		a := &app{stdio: stdio{out: &out, err: io.Discard}, backends: map[string]*collect.Backend{"test": backend}, getenv: func(string) string { return home }}
+		a := &app{stdio: stdio{out: &out, err: io.Discard}, backends: map[string]*session.Backend{"test": backend}, getenv: func(string) string { return home }}
 		defer a.shutdown()
 		if err := command(t, a, words...); err != nil {
 			out.WriteString(err.Error())

@@ -17,7 +17,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/transport"
@@ -47,7 +47,7 @@ func TestARecordingAnswersAsItsCluster(t *testing.T) {
 			says := func(words ...string) string {
 				t.Helper()
 				var out bytes.Buffer
-				a := &app{stdio: stdio{out: &out, err: io.Discard}, backends: map[string]*collect.Backend{"test": backend}, getenv: func(string) string { return home }}
+				a := &app{stdio: stdio{out: &out, err: io.Discard}, backends: map[string]*session.Backend{"test": backend}, getenv: func(string) string { return home }}
 				defer a.shutdown()
 				if err := command(t, a, words...); err != nil {
 					return err.Error()

@@ -18,7 +18,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/show"
 )
 
@@ -204,7 +204,7 @@ func questionOf(key string) string {
 // answers asks the questions side by side.
 func (g commandGuard) answers(t *testing.T, p demoProgram, questions []string) scriptResults {
 	answers := make([]scriptResults, len(questions))
-	collect.Limited(runtime.GOMAXPROCS(0), questions, func(i int, question string) { answers[i] = g.ask(p, t, question) })
+	concurrent.Limited(runtime.GOMAXPROCS(0), questions, func(i int, question string) { answers[i] = g.ask(p, t, question) })
 	all := scriptResults{}
 	for _, answer := range answers {
 		maps.Copy(all, answer)

@@ -15,9 +15,9 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording"
 	"pvelens/tools/recording/replay"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -68,7 +68,7 @@ func (l *replayedLab) pvelens(t *testing.T, state string, args ...string) string
 	b := replay.Backend(cluster, profile, audit, nil)
 	defer b.Connections.Close()
 	b.Source, b.Now, b.History, b.Probes = "", time.Now, a.historyPath(profile.Name), l.probes()
-	a.backends = map[string]*collect.Backend{profile.Name: b}
+	a.backends = map[string]*session.Backend{profile.Name: b}
 
 	root := a.root()
 	root.SetArgs(args)

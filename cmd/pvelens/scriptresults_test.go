@@ -20,7 +20,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -70,7 +70,7 @@ func (c scenarioCLI) app(out io.Writer) *app {
 	env := map[string]string{"HOME": c.home, "PVELENS_HOME": c.home, "XDG_STATE_HOME": c.home}
 	return &app{
 		stdio:    stdio{out: out, err: io.Discard},
-		backends: map[string]*collect.Backend{"test": backend},
+		backends: map[string]*session.Backend{"test": backend},
 		getenv:   func(name string) string { return env[name] },
 	}
 }

@@ -20,8 +20,8 @@ import (
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
 )
@@ -78,7 +78,7 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 	// says runs one question of the program and searches what it says.
 	says := func(what, in string, do func(a *app) error) {
 		var out, errs bytes.Buffer
-		a := &app{stdio: stdio{in: io.NopCloser(strings.NewReader(in)), out: &out, err: &errs}, profile: "test", backends: map[string]*collect.Backend{"test": backend},
+		a := &app{stdio: stdio{in: io.NopCloser(strings.NewReader(in)), out: &out, err: &errs}, profile: "test", backends: map[string]*session.Backend{"test": backend},
 			getenv: func(name string) string {
 				return map[string]string{"PVELENS_HOME": home, "XDG_STATE_HOME": home, "PVELENS_WEBHOOK": hook.URL}[name]
 			}}

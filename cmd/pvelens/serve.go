@@ -17,8 +17,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/mcp"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/web"
 )
@@ -112,7 +112,7 @@ func (a *app) runServer(ctx context.Context, o serveOptions) error {
 		return err
 	}
 	env.Progress, env.Tools = mcp.MCPProgress, toolNames(ts)
-	env.Open = func(name string) (*collect.Backend, error) {
+	env.Open = func(name string) (*session.Backend, error) {
 		name = cmp.Or(name, a.profile)
 		if err := a.setUp(ctx, name, o.node); err != nil {
 			return nil, err

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/web"
@@ -17,7 +17,7 @@ import (
 // A watchedPage is the HTTP server of a monitor. None of its faults ends the process.
 type watchedPage struct {
 	alerts *alerter
-	env    *collect.Env
+	env    *session.Env
 	serve  func(ctx context.Context, ready func(*web.Door)) error
 	door   atomic.Pointer[web.Door] // nil while it does not listen
 
@@ -77,7 +77,7 @@ func (p *watchedPage) check(door *web.Door) error {
 	}
 	pair, err := tls.LoadX509KeyPair(door.Settings.Cert, door.Settings.Key)
 	if err == nil && time.Now().After(pair.Leaf.NotAfter) {
-		return collect.Errorf(show.Config, "the certificate %s has expired", door.Settings.Cert)
+		return session.Errorf(show.Config, "the certificate %s has expired", door.Settings.Cert)
 	}
 	return err
 }
@@ -96,7 +96,7 @@ func (p *watchedPage) note(ctx context.Context, err error) {
 	if err.Error() != p.logged {
 		p.logged = err.Error()
 		slog.Error("the page is not working; alerts go on", "error", err)
-		writeNote(p.alerts.deliveryPath(p.alerts.selectedName()), errorNote, collect.AsError(err).Message)
+		writeNote(p.alerts.deliveryPath(p.alerts.selectedName()), errorNote, session.AsError(err).Message)
 	}
 	if p.failures++; p.failures%retriesPerAnnouncement == 2 {
 		f, _ := p.env.Fleet(p.alerts.profile)       // for the audit log, if that can be opened

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -34,15 +34,15 @@ func (s *service) start(ctx context.Context) (stopsAtLogout bool, err error) {
 	previous, _ := os.ReadFile(s.path()) // nil if there is none
 	if len(s.replacedLines()) > 0 {
 		if err := os.WriteFile(s.path()+copySuffix, previous, 0o600); err != nil {
-			return stopsAtLogout, collect.Errorf(show.Config, "cannot keep a copy of the service: %s", err)
+			return stopsAtLogout, session.Errorf(show.Config, "cannot keep a copy of the service: %s", err)
 		}
 	}
 	if err := cmp.Or(os.MkdirAll(s.dir, 0o755), os.WriteFile(s.path(), []byte(s.unit()), 0o644)); err != nil {
-		return stopsAtLogout, collect.Errorf(show.Config, "cannot write the service: %s", err)
+		return stopsAtLogout, session.Errorf(show.Config, "cannot write the service: %s", err)
 	}
 	if err := s.restart(ctx); err != nil {
 		s.restore(context.WithoutCancel(ctx), previous)
-		if failure := *collect.AsError(err); stopsAtLogout { // without lingering, no service manager runs after su
+		if failure := *session.AsError(err); stopsAtLogout { // without lingering, no service manager runs after su
 			err = failure.WithHint("%s", show.Join("; ", failure.Hint, "run `"+lingerCommand()+"`, then try again"))
 		}
 		return stopsAtLogout, err
@@ -74,10 +74,10 @@ func (s *service) restart(ctx context.Context) error {
 	}
 	if _, err := runSystemd(ctx, s.systemctl("is-active", s.name())); err != nil {
 		log, _ := runSystemd(ctx, s.journalctl("--identifier", "pvelens", "--lines", "1", "--output", "cat", "--quiet")) // the hint leads there too
-		return collect.Errorf(show.Config, "%s", show.Join(": ", "the monitor exited after its start", log)).WithHint("see %s", shellLine(s.journalctl()))
+		return session.Errorf(show.Config, "%s", show.Join(": ", "the monitor exited after its start", log)).WithHint("see %s", shellLine(s.journalctl()))
 	}
 	if note := readNote(s.notes, errorNote); note != "" {
-		return collect.Errorf(show.Config, "the monitor failed after its start: %s", note).WithHint("see %s", shellLine(s.journalctl()))
+		return session.Errorf(show.Config, "the monitor failed after its start: %s", note).WithHint("see %s", shellLine(s.journalctl()))
 	}
 	_, err := runSystemd(ctx, s.systemctl("enable", s.name()))
 	return err
@@ -112,7 +112,7 @@ func runSystemd(ctx context.Context, argv []string) (string, error) {
 	out, err := command.CombinedOutput()
 	text := show.CleanError(strings.Join(strings.Fields(string(out)), " "))
 	if err != nil {
-		return "", collect.Errorf(show.Config, "%s failed: %s", shellLine(argv), cmp.Or(text, err.Error()))
+		return "", session.Errorf(show.Config, "%s failed: %s", shellLine(argv), cmp.Or(text, err.Error()))
 	}
 	return text, nil
 }

@@ -4,7 +4,7 @@ import (
 	"io"
 	"testing"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -12,7 +12,7 @@ import (
 func TestNoAuditLogIsOpenedAfterShutdown(t *testing.T) {
 	a := newInstallation(t, oneProfile).app(io.Discard)
 	a.shutdown()
-	if _, err := a.open(""); err == nil || collect.AsError(err).Code != show.Cancelled {
+	if _, err := a.open(""); err == nil || session.AsError(err).Code != show.Cancelled {
 		t.Errorf("got %v", err)
 	}
 	if pathExists(a.auditPath()) {

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/guests"
@@ -92,7 +92,7 @@ func (a *app) keepLooking(ctx context.Context, r show.Tabler, every time.Duratio
 		if trouble = ""; err == nil {
 			r = newer
 		} else { // a laptop slept, a cable is out: what was seen stays
-			trouble = "\nThe last scan failed: " + collect.AsError(err).Message + "\n"
+			trouble = "\nThe last scan failed: " + session.AsError(err).Message + "\n"
 		}
 		next = time.Now().Add(every)
 	}
@@ -155,7 +155,7 @@ func (a *app) answer(ctx context.Context, t toolkit.Tool) (show.Tabler, error) {
 	return a.answerFrom(ctx, env, t)
 }
 
-func (a *app) answerFrom(ctx context.Context, env *collect.Env, t toolkit.Tool) (show.Tabler, error) {
+func (a *app) answerFrom(ctx context.Context, env *session.Env, t toolkit.Tool) (show.Tabler, error) {
 	r, err := t.Call(ctx, env, a.onlyProfile())
 	a.clearProgress()
 	return r, err

@@ -12,7 +12,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/transport"
 )
 
@@ -60,7 +60,7 @@ func checkStoredRouteFailure(t *testing.T, r release) {
 	in.write(strings.TrimPrefix(files[0], in.dir), regexp.MustCompile(`"until":"[^"]+"`).ReplaceAllString(text, `"until":"`+soon+`"`))
 
 	giveVMADestination(in.backends[vmsProfile])
-	type failure struct{ Error collect.Error }
+	type failure struct{ Error session.Error }
 	want := decodeJSON[failure](t, text).Error.Message
 	if out := in.run("list-guest-containers", "--guest", "102", "--json"); want == "" || !strings.Contains(out, want) {
 		t.Errorf("want %q in %.900s", want, out)
@@ -81,7 +81,7 @@ func checkStoredRejection(t *testing.T, r release) {
 	}
 }
 
-func giveVMADestination(backend *collect.Backend) {
+func giveVMADestination(backend *session.Backend) {
 	backend.Profile.VMs = []profiles.VM{{VMID: 102, Destination: silentVM}}
 	backend.VMHost = func(context.Context, profiles.VM) (*transport.Host, error) {
 		target := &profiles.Target{Name: silentVM, User: "anna", HostName: "127.0.0.1", Port: silentVMPort}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -30,7 +30,7 @@ func (m mistake) Unwrap() error { return m.error }
 // propose replaces the hint of an error with a remark, which may be empty, and at least one suggestion.
 func propose(err error, remark string, meant ...suggestion) error {
 	hint := show.Join("; ", strings.TrimSuffix(remark, "?"), "did you mean "+anyOf(show.Each(meant, suggestion.String))+"?")
-	return mistake{collect.AsError(err).WithHint("%s", hint), remark, meant}
+	return mistake{session.AsError(err).WithHint("%s", hint), remark, meant}
 }
 
 // suggestions writes each command on a line of its own, so that it can be copied.

@@ -23,10 +23,10 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/topics/addresses"
@@ -224,7 +224,7 @@ func startSurfaceServer(t *testing.T) func(scope, method, path, body string) (in
 	run := func(out, errs io.Writer, args ...string) error {
 		return command(t, &app{
 			stdio:    stdio{out: out, err: errs},
-			backends: map[string]*collect.Backend{"test": backend},
+			backends: map[string]*session.Backend{"test": backend},
 			getenv:   func(name string) string { return variables[name] },
 		}, args...)
 	}

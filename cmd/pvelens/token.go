@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 	"pvelens/tools/web"
@@ -46,10 +46,10 @@ func (a *app) tokenCommand(c *cobra.Command) {
 func (a *app) readHTTPSettings() (text string, settings *web.Settings, err error) {
 	text, err = notify.Private(a.httpPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", nil, collect.Errorf(show.Config, "%s", err)
+		return "", nil, session.Errorf(show.Config, "%s", err)
 	}
 	if settings, err = web.Decode([]byte(text)); err != nil {
-		return "", nil, collect.Errorf(show.Config, "%s: %s", a.httpPath(), err)
+		return "", nil, session.Errorf(show.Config, "%s: %s", a.httpPath(), err)
 	}
 	return userinput.LineFeeds(text), settings, nil
 }
@@ -58,7 +58,7 @@ func (a *app) readHTTPSettings() (text string, settings *web.Settings, err error
 // change the file's owner and would not reach a container that mounts the file.
 func (a *app) editHTTPSettings(edit func(text string, settings *web.Settings) (string, error)) error {
 	path := a.httpPath()
-	failed := func(err error) error { return collect.Errorf(show.Config, "cannot update %s: %s", path, err) }
+	failed := func(err error) error { return session.Errorf(show.Config, "cannot update %s: %s", path, err) }
 	unlock, err := history.Folder(filepath.Dir(path)).Lock(time.Now().Add(10 * time.Second))
 	if err != nil {
 		return failed(err)
@@ -105,7 +105,7 @@ func (a *app) tokenProfiles() ([]string, error) {
 			return nil, err
 		}
 		slices.Sort(known)
-		return nil, collect.Errorf(show.NotFound, "no profile named %s", show.Quote(name)).WithHint("profiles: %s", strings.Join(known, ", "))
+		return nil, session.Errorf(show.NotFound, "no profile named %s", show.Quote(name)).WithHint("profiles: %s", strings.Join(known, ", "))
 	}
 	return names, nil
 }
@@ -124,7 +124,7 @@ func (a *app) createToken(name string, scopes, only []string) error {
 	}
 	err = a.editHTTPSettings(func(text string, settings *web.Settings) (string, error) {
 		if settings.Tokens[name] != nil {
-			return "", collect.Errorf(show.Config, "a token named %s already exists", name).WithHint("to replace it, first run: pvelens token revoke %s", name)
+			return "", session.Errorf(show.Config, "a token named %s already exists", name).WithHint("to replace it, first run: pvelens token revoke %s", name)
 		}
 		return text + lines, nil
 	})
@@ -150,11 +150,11 @@ func (a *app) revokeToken(args []string) error {
 	err := a.editHTTPSettings(func(text string, settings *web.Settings) (string, error) {
 		if settings.Tokens[name] == nil {
 			hint := cmp.Or(show.DidYouMean(name, slices.Sorted(maps.Keys(settings.Tokens))), "pvelens token list")
-			return "", collect.Errorf(show.NotFound, "no token named %s", show.Quote(name)).WithHint("%s", hint)
+			return "", session.Errorf(show.NotFound, "no token named %s", show.Quote(name)).WithHint("%s", hint)
 		}
 		text, err := web.RemoveToken(text, name)
 		if err != nil {
-			return "", collect.Errorf(show.Config, "%s: %s", a.httpPath(), err)
+			return "", session.Errorf(show.Config, "%s: %s", a.httpPath(), err)
 		}
 		return text, nil
 	})

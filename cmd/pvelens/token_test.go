@@ -14,7 +14,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -24,14 +24,14 @@ type installation struct {
 	t        *testing.T
 	dir      string
 	env      map[string]string
-	backends map[string]*collect.Backend
+	backends map[string]*session.Backend
 	url      string // of the HTTP server
 }
 
 func newInstallation(t *testing.T, config string) *installation {
 	t.Helper()
 	dir := t.TempDir()
-	in := &installation{t: t, dir: dir, backends: map[string]*collect.Backend{}}
+	in := &installation{t: t, dir: dir, backends: map[string]*session.Backend{}}
 	in.env = map[string]string{"HOME": dir, "PVELENS_HOME": dir, "XDG_STATE_HOME": dir}
 	in.write("profiles.toml", config)
 	return in
@@ -195,7 +195,7 @@ func TestTokenChangesNeedNoRestart(t *testing.T) {
 	if got := in.run("token", "list", "--json"); got != `{"tokens":[{"name":"second","scopes":["read"],"profiles":["lab"]}]}` {
 		t.Error(got)
 	}
-	if _, err := in.try("token", "revoke", "secnod"); err == nil || !strings.Contains(collect.AsError(err).Hint, "second") {
+	if _, err := in.try("token", "revoke", "secnod"); err == nil || !strings.Contains(session.AsError(err).Hint, "second") {
 		t.Errorf("revoking a misspelled name: %v", err)
 	}
 	in.write("http.toml", "[tokens.")

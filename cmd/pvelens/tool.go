@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
@@ -115,7 +115,7 @@ func (a *app) toolRunner(t toolkit.Tool) func(*cobra.Command, []string) error {
 
 // joinGuestWords turns an unquoted "CT 104" into one argument.
 func joinGuestWords(args []string) []string {
-	if len(args) != 2 || !collect.Digits(args[1]) {
+	if len(args) != 2 || !session.Digits(args[1]) {
 		return args
 	}
 	if _, isType := userinput.Type(args[0]); !isType {

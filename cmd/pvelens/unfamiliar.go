@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/topics/find"
 	"pvelens/tools/userinput"
 )
@@ -33,7 +33,7 @@ func (n namedCommand) resolveForHint(name string) ([]find.Referent, error) {
 // isFamiliar reports whether a word is part of a name that this command or an earlier one has seen.
 func (n namedCommand) isFamiliar(word string) bool {
 	f := n.lastFleet()
-	if f == nil || slices.ContainsFunc(f.Dockers, func(host *collect.Entry) bool { return host.IsNamed(word) }) {
+	if f == nil || slices.ContainsFunc(f.Dockers, func(host *session.Entry) bool { return host.IsNamed(word) }) {
 		return true
 	}
 	simplified := func(name string) string { return nameSeparators.Replace(strings.ToLower(name)) }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/gates"
 	"pvelens/tools/show"
 )
 
@@ -110,7 +110,7 @@ func (c *client) pairWith(t *testing.T, r release) {
 		outdated[query], released[query] = ask(query), c.askRelease(t, r, strings.Fields(query)...)
 	}
 
-	isCurrent := decodeJSON[collect.Gate](t, shell(t, `"$1" --version`, r.program("pvelens-gate"))).IsCurrent()
+	isCurrent := decodeJSON[gates.Gate](t, shell(t, `"$1" --version`, r.program("pvelens-gate"))).IsCurrent()
 	steps, _ := c.doctor(t, show.Either(isCurrent, exitOK, exitIncomplete))
 	wants(t, steps, "gate", show.Either(isCurrent, "ok: active", "warn: the gate is outdated"))
 	if shown := c.ask(t.Context(), "doctor").out; !isCurrent && strings.Count(shown, "sh gate-install.sh --update") != 1 {

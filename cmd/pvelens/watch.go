@@ -11,9 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 )
@@ -52,7 +53,7 @@ func (a *app) watchCommand(c *cobra.Command) {
 }
 
 // testProfileTargets tests those that can be read.
-func (a *app) testProfileTargets(ctx context.Context, env *collect.Env) error {
+func (a *app) testProfileTargets(ctx context.Context, env *session.Env) error {
 	f, err := env.Fleet(a.profile)
 	if err != nil {
 		return err
@@ -64,7 +65,7 @@ func (a *app) testProfileTargets(ctx context.Context, env *collect.Env) error {
 	return joinFailures([]error{err, a.testTargets(ctx, f, targets)})
 }
 
-func (a *app) watchOnce(ctx context.Context, env *collect.Env) error {
+func (a *app) watchOnce(ctx context.Context, env *session.Env) error {
 	a.keepsWatching = true
 	alerts := &alerter{app: a, onChange: func() {}}
 	f, err := env.Fleet(a.profile)
@@ -77,7 +78,7 @@ func (a *app) watchOnce(ctx context.Context, env *collect.Env) error {
 	_ = alerts.readTargets(f) // checkSettings reports it, after the alerts
 	lookups, cancel := context.WithTimeout(ctx, notify.Limit/2)
 	defer cancel()
-	collect.Together(
+	concurrent.Together(
 		func() { _ = alerts.resolveTargets(lookups) },
 		func() {
 			err = tools.Watcher{Env: env, Profile: a.profile, Alerts: alerts, RetryDelay: sshRetryDelay}.Once(ctx)
@@ -86,7 +87,7 @@ func (a *app) watchOnce(ctx context.Context, env *collect.Env) error {
 	return joinFailures([]error{err, alerts.announceWorking(ctx, f), alerts.checkSettings(ctx, f)})
 }
 
-func (a *app) mentionUnusedTargets(f *collect.Fleet) {
+func (a *app) mentionUnusedTargets(f *session.Fleet) {
 	if unused, _ := a.profileTargets(f.Profile); f.Source != "" && len(unused) > 0 && !a.json {
 		fmt.Fprintln(a.err, "pvelens: the demo and recordings send no notifications")
 	}
@@ -95,7 +96,7 @@ func (a *app) mentionUnusedTargets(f *collect.Fleet) {
 var errNoHistory = usage("watch keeps no history for a recording").WithHint("use status with --replay")
 
 // scanForAlerts holds nothing back, and sends and saves nothing.
-func (a *app) scanForAlerts(ctx context.Context, env *collect.Env, deep bool) (*history.Look, error) {
+func (a *app) scanForAlerts(ctx context.Context, env *session.Env, deep bool) (*history.Look, error) {
 	args, _ := json.Marshal(struct {
 		Profile string `json:"profile"`
 		Deep    bool   `json:"deep"`

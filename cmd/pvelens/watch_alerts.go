@@ -6,10 +6,11 @@ import (
 	"slices"
 	"sync"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -37,7 +38,7 @@ type alerter struct {
 }
 
 // Report notifies, and saves the scan.
-func (al *alerter) Report(ctx context.Context, f *collect.Fleet, look *history.Look) error {
+func (al *alerter) Report(ctx context.Context, f *session.Fleet, look *history.Look) error {
 	al.clearProgress()
 	unreadable := al.readTargets(f) // checkSettings reports it
 	folder := history.Folder(f.History)
@@ -51,9 +52,9 @@ func (al *alerter) Report(ctx context.Context, f *collect.Fleet, look *history.L
 	al.hasScanned, al.watches = false, false
 	al.keepUnsaved(folder)
 	if err := cmp.Or(unsaved, folder.Add(look)); err != nil {
-		failures = append(failures, al.announce(ctx, f, cannotSave, collect.Errorf(show.Config, "cannot save the scan history: %s", err)))
+		failures = append(failures, al.announce(ctx, f, cannotSave, session.Errorf(show.Config, "cannot save the scan history: %s", err)))
 	} else if problem := look.Unsaved(); problem != nil {
-		failures = append(failures, al.announce(ctx, f, cannotSave, (*collect.Error)(problem)))
+		failures = append(failures, al.announce(ctx, f, cannotSave, (*session.Error)(problem)))
 	} else {
 		al.hasScanned, al.watches = true, look.Watches()
 	}
@@ -78,7 +79,7 @@ func (al *alerter) keepUnsaved(folder history.Folder) {
 
 // deliver returns the failed deliveries, and separately a failure to save state. A running monitor that
 // cannot save what it has sent remembers that instead, so that a full disk hides no outage.
-func (al *alerter) deliver(ctx context.Context, f *collect.Fleet, look, state *history.Look, news []history.Piece) (undelivered []error, unsaved error) {
+func (al *alerter) deliver(ctx context.Context, f *session.Fleet, look, state *history.Look, news []history.Piece) (undelivered []error, unsaved error) {
 	outboxes := al.currentOutboxes()
 	tell := func(t notify.Target, say func([]history.Piece) error) error {
 		return history.Folder(f.History).Tell(t.ID(), look, judge.Warning, say)
@@ -119,7 +120,7 @@ func (al *alerter) currentOutboxes() []*outbox {
 }
 
 // Beat repeats the deliveries that have failed, and pings the heartbeat monitors if all is in order.
-func (al *alerter) Beat(ctx context.Context, f *collect.Fleet, fault error) {
+func (al *alerter) Beat(ctx context.Context, f *session.Fleet, fault error) {
 	mistake := al.checkSettings(ctx, f)
 	_ = al.background.start(ctx, al.resolveTargets) // it does not fail
 	failed := show.Only(al.currentOutboxes(), func(o *outbox) bool { return o.hasFailed.Load() })
@@ -137,23 +138,23 @@ func (al *alerter) Beat(ctx context.Context, f *collect.Fleet, fault error) {
 
 // resolveTargets prepares for a failure of DNS.
 func (al *alerter) resolveTargets(ctx context.Context) error {
-	collect.Parallel(al.currentTargets(), func(_ int, t notify.Target) { t.Resolve(ctx) })
+	concurrent.Parallel(al.currentTargets(), func(_ int, t notify.Target) { t.Resolve(ctx) })
 	return nil
 }
 
 // ping stays silent while an alert is undelivered, or if no target is left to hear of a mistake in the settings.
-func (al *alerter) ping(ctx context.Context, f *collect.Fleet, mistake error) error {
+func (al *alerter) ping(ctx context.Context, f *session.Fleet, mistake error) error {
 	outboxes := al.currentOutboxes()
 	return al.background.start(ctx, func(ctx context.Context) error {
 		if mistake != nil && len(outboxes) == 0 || slices.ContainsFunc(outboxes, (*outbox).lacksNews) {
 			return nil
 		}
-		return joinFailures(collect.Each(show.Only(al.currentTargets(), isHeartbeat), func(t notify.Target) error { return send(ctx, f, t, notify.Message{}) }))
+		return joinFailures(concurrent.Each(show.Only(al.currentTargets(), isHeartbeat), func(t notify.Target) error { return send(ctx, f, t, notify.Message{}) }))
 	})
 }
 
 // Fail announces a scan that has failed.
-func (al *alerter) Fail(ctx context.Context, f *collect.Fleet, err error) error {
+func (al *alerter) Fail(ctx context.Context, f *session.Fleet, err error) error {
 	al.clearProgress()
 	_ = al.readTargets(f) // the first error is the one to report
 	al.hasScanned, al.watches = false, false

@@ -8,8 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -55,7 +56,7 @@ var (
 const repeatFailureAfter = 24 * time.Hour
 
 func faultOf(err error, otherwise fault) fault {
-	if collect.CauseOf(err) == show.CauseStateUnsaved {
+	if session.CauseOf(err) == show.CauseStateUnsaved {
 		return cannotSave
 	}
 	return otherwise
@@ -121,7 +122,7 @@ func (an *announcements) forget(f fault, t notify.Target) bool {
 
 // announce tells each target of a fault once, and returns err with any delivery failures. f is nil if
 // the profile could not be opened.
-func (al *alerter) announce(ctx context.Context, f *collect.Fleet, what fault, err error) error {
+func (al *alerter) announce(ctx context.Context, f *session.Fleet, what fault, err error) error {
 	if ctx.Err() != nil {
 		return err
 	}
@@ -130,7 +131,7 @@ func (al *alerter) announce(ctx context.Context, f *collect.Fleet, what fault, e
 		m.Body = describeMistake(al.profileMistake()) + " " + m.Body
 	}
 	untold := show.Only(al.currentTargets(), func(t notify.Target) bool { return receivesAlerts(t) && al.announced.claim(what, t) })
-	return joinFailures(append([]error{err}, collect.Each(untold, func(t notify.Target) error {
+	return joinFailures(append([]error{err}, concurrent.Each(untold, func(t notify.Target) error {
 		return al.background.start(ctx, func(ctx context.Context) error {
 			err := sendUnrecorded(ctx, f, t, m)
 			al.announced.finish(what, t, err == nil)
@@ -140,9 +141,9 @@ func (al *alerter) announce(ctx context.Context, f *collect.Fleet, what fault, e
 }
 
 // announceRepair tells each target that has heard of a fault that it is over. If that fails, the next call tries again.
-func (al *alerter) announceRepair(ctx context.Context, f *collect.Fleet, r repair) error {
+func (al *alerter) announceRepair(ctx context.Context, f *session.Fleet, r repair) error {
 	m := notify.Message{Title: r.title, Body: r.text, Type: "success", News: []notify.Item{}}
-	return joinFailures(collect.Each(al.currentTargets(), func(t notify.Target) error {
+	return joinFailures(concurrent.Each(al.currentTargets(), func(t notify.Target) error {
 		heard := show.Only(r.ends, func(what fault) bool { return al.announced.forget(what, t) })
 		if len(heard) == 0 {
 			return nil
@@ -159,7 +160,7 @@ func (al *alerter) announceRepair(ctx context.Context, f *collect.Fleet, r repai
 
 // announceWorking is called when the profile is in use, and waits for a scan that has worked. A single
 // watch in a terminal shows nothing about the service or cron job that has failed.
-func (al *alerter) announceWorking(ctx context.Context, f *collect.Fleet) error {
+func (al *alerter) announceWorking(ctx context.Context, f *session.Fleet) error {
 	if !al.hasScanned || !al.follows && terminal(al.err) {
 		return nil
 	}
@@ -171,7 +172,7 @@ func (al *alerter) announceWorking(ctx context.Context, f *collect.Fleet) error 
 }
 
 // track announces a fault while there is an error, and its repair afterwards.
-func (al *alerter) track(ctx context.Context, f *collect.Fleet, what fault, end repair, err error) error {
+func (al *alerter) track(ctx context.Context, f *session.Fleet, what fault, end repair, err error) error {
 	if err == nil {
 		return al.announceRepair(ctx, f, end)
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -20,7 +20,7 @@ const (
 )
 
 // introduceMonitor says what a monitor will do, and what keeps it from being of use.
-func (a *app) introduceMonitor(f *collect.Fleet, targets []notify.Target, probeEvery time.Duration) {
+func (a *app) introduceMonitor(f *session.Fleet, targets []notify.Target, probeEvery time.Duration) {
 	sites := show.Either(f.Profile.Probe, "Sites are probed every "+probeEvery.String()+".", "Probing is off, so no site is asked.")
 	alerts := show.If(len(targets) == 0, "No notification target is set, so alerts are only printed.")
 	fmt.Fprintln(a.err, show.Join(" ", "pvelens is watching "+f.Profile.Name+".", sites, alerts))
@@ -49,7 +49,7 @@ func (a *app) monitorAlerter(ctx context.Context) (alerts *alerter, stop func())
 
 // follow runs the monitor until ctx ends. One that cannot start waits for the repair, unless somebody
 // reads along or nothing is set up.
-func (al *alerter) follow(ctx context.Context, env *collect.Env, probeEvery, scanEvery time.Duration) error {
+func (al *alerter) follow(ctx context.Context, env *session.Env, probeEvery, scanEvery time.Duration) error {
 	starting := &alerter{app: al.app} // which waits for its messages, since the process may end
 	for attempt := 0; ctx.Err() == nil; attempt++ {
 		err := al.startMonitor(ctx, env, probeEvery, scanEvery)
@@ -57,7 +57,7 @@ func (al *alerter) follow(ctx context.Context, env *collect.Env, probeEvery, sca
 			return err
 		}
 		if attempt%retriesPerAnnouncement == 0 {
-			writeNote(al.deliveryPath(al.notifyingProfile(nil).Name), errorNote, collect.AsError(err).Message)
+			writeNote(al.deliveryPath(al.notifyingProfile(nil).Name), errorNote, session.AsError(err).Message)
 			err = starting.failToStart(ctx, err)
 			if terminal(al.err) || attempt == 0 && al.selectedProfile() == nil && len(starting.currentTargets()) == 0 {
 				return err
@@ -70,7 +70,7 @@ func (al *alerter) follow(ctx context.Context, env *collect.Env, probeEvery, sca
 }
 
 // startMonitor returns an error only if the monitor cannot start.
-func (al *alerter) startMonitor(ctx context.Context, env *collect.Env, probeEvery, scanEvery time.Duration) error {
+func (al *alerter) startMonitor(ctx context.Context, env *session.Env, probeEvery, scanEvery time.Duration) error {
 	f, err := env.Fleet(al.profile)
 	if err != nil {
 		return err
@@ -85,8 +85,8 @@ func (al *alerter) startMonitor(ctx context.Context, env *collect.Env, probeEver
 		al.introduceMonitor(f, al.currentTargets(), probeEvery)
 	})
 	w := tools.Watcher{Env: env, Profile: al.selectedName(), Alerts: al, RetryDelay: sshRetryDelay}
-	var own *collect.Backend // of the latest profile, if that has changed
-	reopen := func() (*collect.Env, error) {
+	var own *session.Backend // of the latest profile, if that has changed
+	reopen := func() (*session.Env, error) {
 		backend, err := al.openAgain(w.Profile)
 		if err != nil {
 			return nil, err
@@ -95,7 +95,7 @@ func (al *alerter) startMonitor(ctx context.Context, env *collect.Env, probeEver
 			_ = own.Connections.Close() // it fails in no way that matters
 		}
 		own = backend
-		return &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }, Version: env.Version, Tools: env.Tools, Uncut: env.Uncut}, nil
+		return &session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }, Version: env.Version, Tools: env.Tools, Uncut: env.Uncut}, nil
 	}
 	return w.Follow(ctx, probeEvery, scanEvery, reopen)
 }

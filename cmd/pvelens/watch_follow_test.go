@@ -13,8 +13,8 @@ import (
 
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 )
 
 // A followed is an installation whose scans reach the alerter of a running monitor.
@@ -22,7 +22,7 @@ type followed struct {
 	*installation
 	inbox  *receiver
 	alerts *alerter
-	fleet  *collect.Fleet
+	fleet  *session.Fleet
 	scans  time.Duration
 }
 
@@ -43,7 +43,7 @@ func (f *followed) scan(response string) {
 	f.scans++
 	backend, now := f.simulate(sc).backends["lab"], sc.Clock.Add(f.scans*time.Second)
 	backend.Now = func() time.Time { return now }
-	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }}
+	env := &session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }}
 	f.fleet, _ = env.Fleet("")                                        // a replay always opens
 	_ = tools.Watcher{Env: env, Alerts: f.alerts}.Once(f.t.Context()) // the messages show each failure
 }
@@ -165,7 +165,7 @@ func TestPauseSaysThatTheDemoStoresNoSites(t *testing.T) {
 	in := newInstallation(t, "")
 	in.run("watch", "--profile", "demo")
 	_, err := in.try("pause", "zigbee.example.com", "--for", "1h", "--profile", "demo")
-	if err == nil || !strings.Contains(collect.AsError(err).Hint, "store no sites") {
+	if err == nil || !strings.Contains(session.AsError(err).Hint, "store no sites") {
 		t.Errorf("got %v", err)
 	}
 }

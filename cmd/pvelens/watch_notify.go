@@ -7,14 +7,15 @@ import (
 	"path/filepath"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // targets are the notification targets of a profile. The demo and recordings have none.
-func (a *app) targets(f *collect.Fleet) ([]notify.Target, error) {
+func (a *app) targets(f *session.Fleet) ([]notify.Target, error) {
 	if f.Source != "" {
 		return nil, nil
 	}
@@ -28,7 +29,7 @@ func (a *app) profileTargets(p *profiles.Profile) ([]notify.Target, error) {
 		all[i] = t.Using(a.addressBook(p.Name))
 	}
 	if err != nil {
-		return all, collect.Errorf(show.Config, "%s", err)
+		return all, session.Errorf(show.Config, "%s", err)
 	}
 	return all, nil
 }
@@ -47,7 +48,7 @@ func isHeartbeat(t notify.Target) bool { return t.Kind == notify.Switch }
 func receivesAlerts(t notify.Target) bool { return !isHeartbeat(t) }
 
 // send records a notification in the audit log and then delivers it.
-func send(ctx context.Context, f *collect.Fleet, t notify.Target, m notify.Message) error {
+func send(ctx context.Context, f *session.Fleet, t notify.Target, m notify.Message) error {
 	if err := f.Connections.Tells(f.Profile.Name, t.Kind); err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func send(ctx context.Context, f *collect.Fleet, t notify.Target, m notify.Messa
 }
 
 // inheritStates keeps a changed URL from repeating alerts.
-func inheritStates(f *collect.Fleet, outboxes []*outbox) error {
+func inheritStates(f *session.Fleet, outboxes []*outbox) error {
 	byKind := map[string][]string{}
 	for _, o := range outboxes {
 		byKind[o.target.Kind] = append(byKind[o.target.Kind], o.target.ID())
@@ -70,8 +71,8 @@ func inheritStates(f *collect.Fleet, outboxes []*outbox) error {
 
 // deliver sends each target what it has not received yet. It returns the failed deliveries, and
 // separately a failure to save state.
-func deliver(ctx context.Context, f *collect.Fleet, outboxes []*outbox, tell teller) (undelivered []error, unsaved error) {
-	for _, err := range collect.Each(outboxes, func(o *outbox) error { return o.deliver(ctx, f, tell) }) {
+func deliver(ctx context.Context, f *session.Fleet, outboxes []*outbox, tell teller) (undelivered []error, unsaved error) {
+	for _, err := range concurrent.Each(outboxes, func(o *outbox) error { return o.deliver(ctx, f, tell) }) {
 		if isUndelivered(err) {
 			undelivered = append(undelivered, err)
 		} else if err != nil {
@@ -83,7 +84,7 @@ func deliver(ctx context.Context, f *collect.Fleet, outboxes []*outbox, tell tel
 
 // sendUnrecorded is for a message that must arrive even if the audit log cannot be written. f is nil if
 // the profile could not be opened.
-func sendUnrecorded(ctx context.Context, f *collect.Fleet, t notify.Target, m notify.Message) error {
+func sendUnrecorded(ctx context.Context, f *session.Fleet, t notify.Target, m notify.Message) error {
 	if f != nil {
 		_ = f.Connections.Tells(f.Profile.Name, t.Kind)
 	}
@@ -92,14 +93,14 @@ func sendUnrecorded(ctx context.Context, f *collect.Fleet, t notify.Target, m no
 
 // joinFailures combines errors into one that has the first one's code and all of their messages.
 func joinFailures(errs []error) error {
-	var joined *collect.Error
+	var joined *session.Error
 	for _, err := range errs {
 		if err == nil {
 			continue
 		}
-		e := *collect.AsError(err)
+		e := *session.AsError(err)
 		if failure, ok := errors.AsType[*notify.Error](err); ok {
-			e = *collect.Errorf(failure.Code, "could not notify %s", failure)
+			e = *session.Errorf(failure.Code, "could not notify %s", failure)
 		}
 		if joined == nil {
 			joined = &e
@@ -114,7 +115,7 @@ func joinFailures(errs []error) error {
 }
 
 // testTargets sends a test message to each target and pings each heartbeat monitor.
-func (a *app) testTargets(ctx context.Context, f *collect.Fleet, targets []notify.Target) error {
+func (a *app) testTargets(ctx context.Context, f *session.Fleet, targets []notify.Target) error {
 	if f.Source != "" {
 		return usage("the demo and recordings send no notifications").WithHint("run watch --test with a profile of your own")
 	}
@@ -122,7 +123,7 @@ func (a *app) testTargets(ctx context.Context, f *collect.Fleet, targets []notif
 		return usage("no notification targets configured").WithHint("see pvelens watch --help")
 	}
 	m := notify.Message{Title: "Test notification", Body: "pvelens can send alerts here.", Type: "success", News: []notify.Item{}}
-	results := collect.Each(targets, func(t notify.Target) error { return send(ctx, f, t, m) })
+	results := concurrent.Each(targets, func(t notify.Target) error { return send(ctx, f, t, m) })
 	for i, t := range targets {
 		switch {
 		case results[i] != nil:

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 )
 
 const (
@@ -74,7 +74,7 @@ type outbox struct {
 	busy      sync.Mutex
 	hasFailed atomic.Bool
 	// behind is set while news waits for the delivery in progress.
-	behind atomic.Pointer[collect.Fleet]
+	behind atomic.Pointer[session.Fleet]
 
 	mu      sync.Mutex
 	backlog []notify.Message // whose delivery cannot be recorded
@@ -83,14 +83,14 @@ type outbox struct {
 // A teller is [history.Folder.Tell] or [history.Folder.Retell] for one target.
 type teller func(t notify.Target, say func([]history.Piece) error) error
 
-func retell(f *collect.Fleet) teller {
+func retell(f *session.Fleet) teller {
 	return func(t notify.Target, say func([]history.Piece) error) error {
 		return history.Folder(f.History).Retell(t.ID(), judge.Warning, say)
 	}
 }
 
 // deliver sends what the target has not received yet. The caller has locked the history.
-func (o *outbox) deliver(ctx context.Context, f *collect.Fleet, tell teller) error {
+func (o *outbox) deliver(ctx context.Context, f *session.Fleet, tell teller) error {
 	if o.busy.TryLock() {
 		return o.background.await(ctx, func(ctx context.Context, detach func()) error {
 			defer o.busy.Unlock()
@@ -125,7 +125,7 @@ func (o *outbox) catchUp(ctx context.Context) error {
 }
 
 // send needs busy. It calls detach once it has read the history, and before it uses the network.
-func (o *outbox) send(ctx context.Context, f *collect.Fleet, tell teller, detach func()) error {
+func (o *outbox) send(ctx context.Context, f *session.Fleet, tell teller, detach func()) error {
 	err := tell(o.target, func(news []history.Piece) error {
 		if err := f.Connections.Tells(f.Profile.Name, o.target.Kind); err != nil {
 			return err
@@ -160,7 +160,7 @@ func (o *outbox) hold(m notify.Message) {
 }
 
 // flush needs busy.
-func (o *outbox) flush(ctx context.Context, f *collect.Fleet) error {
+func (o *outbox) flush(ctx context.Context, f *session.Fleet) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for ; len(o.backlog) > 0; o.backlog = o.backlog[1:] {

@@ -14,8 +14,8 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -81,7 +81,7 @@ func describeMistake(err error) string {
 
 // readTargets keeps the earlier ones too while the notify file has an error. f is nil if the profile
 // cannot be opened.
-func (al *alerter) readTargets(f *collect.Fleet) error {
+func (al *alerter) readTargets(f *session.Fleet) error {
 	if f != nil && f.Source != "" || f == nil && (al.replay != "" || al.isBuiltIn(al.profile)) {
 		return nil
 	}
@@ -107,7 +107,7 @@ func (al *alerter) currentTargets() []notify.Target {
 
 // notifyingProfile has at least the name and the notify file. Those of a broken profile come from its
 // readable lines, or else from its last good run.
-func (a *app) notifyingProfile(f *collect.Fleet) *profiles.Profile {
+func (a *app) notifyingProfile(f *session.Fleet) *profiles.Profile {
 	origin := a.profilesPath() + "\n"
 	if f != nil {
 		if dir, note := a.deliveryPath(f.Profile.Name), origin+f.Profile.Notify; readNote(dir, notifyNote) != note {
@@ -136,7 +136,7 @@ func (a *app) notifyingProfile(f *collect.Fleet) *profiles.Profile {
 }
 
 // checkSettings reads the targets, and announces the mistakes that watch can work around.
-func (al *alerter) checkSettings(ctx context.Context, f *collect.Fleet) error {
+func (al *alerter) checkSettings(ctx context.Context, f *session.Fleet) error {
 	failures := []error{al.track(ctx, f, badTarget, targetRepaired, al.readTargets(f))}
 	if mistake := al.profileMistake(); f.Source == "" && al.mistakeIn(al.config()) == nil {
 		failures = append(failures, al.track(ctx, f, badEntry, entryRepaired, mistake))

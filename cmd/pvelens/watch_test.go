@@ -22,10 +22,10 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -61,7 +61,7 @@ func TestWatchTellsNewsOnce(t *testing.T) {
 		t.Helper()
 		told = told[:0]
 		var out bytes.Buffer
-		a := &app{stdio: stdio{out: &out, err: &out}, profile: "test", backends: map[string]*collect.Backend{"test": backend}, getenv: func(name string) string { return settings[name] }}
+		a := &app{stdio: stdio{out: &out, err: &out}, profile: "test", backends: map[string]*session.Backend{"test": backend}, getenv: func(name string) string { return settings[name] }}
 		defer a.shutdown()
 		if err := command(t, a, words...); err != nil {
 			a.fail(err)

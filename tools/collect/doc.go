@@ -1,3 +1,3 @@
-// Package collect collects data, and is the only path to a node. A [Session] sends the allowlisted
-// commands and probes of one call, and records what could not be read. It does not judge.
+// Package collect begins a tool's reads: it finds the clusters, guests and Docker hosts that a question is about.
+// The packages below it are named after what they read. All send their commands through a session.
 package collect

@@ -22,7 +22,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/setup"
@@ -48,12 +48,12 @@ const (
 var Skill string
 
 // who is what the server says of itself.
-func who(env *collect.Env) *mcp.Implementation {
+func who(env *session.Env) *mcp.Implementation {
 	return &mcp.Implementation{Name: "pvelens", Title: "pvelens: read-only inspector for Proxmox VE", Version: env.Version}
 }
 
 // newServer returns the MCP server of the tools. root ends running calls.
-func newServer(root context.Context, env *collect.Env, ts []toolkit.Tool) *mcp.Server {
+func newServer(root context.Context, env *session.Env, ts []toolkit.Tool) *mcp.Server {
 	s := mcp.NewServer(who(env), &mcp.ServerOptions{
 		Instructions: instructions(ts),
 		Logger:       slog.Default(),
@@ -146,7 +146,7 @@ type progressKey struct{}
 
 // handler answers one tool call: the report as text and, except for a small model, as structured
 // content with the same bytes.
-func handler(env *collect.Env, pager *toolkit.Pager, t toolkit.Tool, offered []toolkit.Tool) mcp.ToolHandler {
+func handler(env *session.Env, pager *toolkit.Pager, t toolkit.Tool, offered []toolkit.Tool) mcp.ToolHandler {
 	return func(ctx context.Context, req *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
 		if token := req.Params.GetProgressToken(); token != nil && req.Session != nil {
 			// MCP requires progress to increase, but each phase of a call counts from 1.
@@ -159,11 +159,11 @@ func handler(env *collect.Env, pager *toolkit.Pager, t toolkit.Tool, offered []t
 				_ = req.Session.NotifyProgress(ctx, &mcp.ProgressNotificationParams{ProgressToken: token, Progress: float64(steps), Total: float64(steps + total - done), Message: what})
 			})
 		}
-		client := collect.Client(ctx)
+		client := session.Client(ctx)
 		if c := req.ClientInfo(); c != nil {
 			client = show.Join(": ", client, c.Name+" "+c.Version)
 		}
-		ctx = toolkit.WithOffered(collect.ForClient(ctx, client), offered)
+		ctx = toolkit.WithOffered(session.ForClient(ctx, client), offered)
 		text, err := pager.Call(ctx, env, t, req.Params.Arguments)
 		if err != nil {
 			return failed(err, pager), nil
@@ -184,7 +184,7 @@ func MCPProgress(ctx context.Context, done, total int, what string) {
 }
 
 func failed(err error, pager *toolkit.Pager) *mcp.CallToolResult {
-	e := collect.AsError(err)
+	e := session.AsError(err)
 	return &mcp.CallToolResult{
 		IsError: true,
 		Content: []mcp.Content{&mcp.TextContent{Text: show.Clip(e.Error(), pager.MaxBytes/len(`\u003c`))}}, // the longest escape
@@ -224,7 +224,7 @@ func guard(root context.Context) mcp.Middleware {
 
 // greet lets a client that asked server/discover fall back to initialize on the
 // same connection, which the SDK refuses as a second initialize.
-func greet(env *collect.Env) mcp.Middleware {
+func greet(env *session.Env) mcp.Middleware {
 	return func(next mcp.MethodHandler) mcp.MethodHandler {
 		var met *mcp.DiscoverResult
 		return func(ctx context.Context, method string, req mcp.Request) (mcp.Result, error) {
@@ -247,7 +247,7 @@ func greet(env *collect.Env) mcp.Middleware {
 
 // HTTP returns a handler that speaks MCP with clients over HTTP. Each request stands for
 // itself.
-func HTTP(root context.Context, env *collect.Env, ts []toolkit.Tool) http.Handler {
+func HTTP(root context.Context, env *session.Env, ts []toolkit.Tool) http.Handler {
 	s := newServer(root, env, ts)
 	return mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return s }, &mcp.StreamableHTTPOptions{
 		Stateless: true, PropagateRequestCancellation: true, Logger: slog.Default(),
@@ -257,7 +257,7 @@ func HTTP(root context.Context, env *collect.Env, ts []toolkit.Tool) http.Handle
 
 // Serve speaks MCP on in and out until in ends or root is done. Requests that
 // were read before in ended are answered.
-func Serve(root context.Context, env *collect.Env, ts []toolkit.Tool, in io.Reader, out io.Writer) error {
+func Serve(root context.Context, env *session.Env, ts []toolkit.Tool, in io.Reader, out io.Writer) error {
 	s := newServer(root, env, ts)
 	s.AddReceivingMiddleware(greet(env))
 	d := newDrain(in, out)
@@ -270,7 +270,7 @@ func Serve(root context.Context, env *collect.Env, ts []toolkit.Tool, in io.Read
 
 // completer offers profiles, and guests and nodes of the last inventory to who may list
 // them. Who begins with a prompt has asked for nothing yet, so a first list is made then.
-func completer(env *collect.Env, ts []toolkit.Tool) func(context.Context, *mcp.CompleteRequest) (*mcp.CompleteResult, error) {
+func completer(env *session.Env, ts []toolkit.Tool) func(context.Context, *mcp.CompleteRequest) (*mcp.CompleteResult, error) {
 	lists := map[string]string{"guest": "list_guests", "node": "list_nodes"}
 	return func(ctx context.Context, req *mcp.CompleteRequest) (*mcp.CompleteResult, error) {
 		arg := req.Params.Argument

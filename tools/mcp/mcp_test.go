@@ -21,8 +21,9 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -37,7 +38,7 @@ type wire struct {
 	done chan error
 }
 
-func dialServer(t *testing.T, ctx context.Context, env *collect.Env, ts []toolkit.Tool) *wire {
+func dialServer(t *testing.T, ctx context.Context, env *session.Env, ts []toolkit.Tool) *wire {
 	t.Helper()
 	inR, inW := io.Pipe()
 	outR, outW := io.Pipe()
@@ -192,9 +193,9 @@ type oddOut struct {
 func (*oddOut) Tables() []show.Table { return nil }
 
 func TestAPanicEndsOneCallOnly(t *testing.T) {
-	bad := harness.NewTool("bad", "Bad", "Panics.", func(*collect.Session, nothingIn) (*oddOut, error) { panic("secret words") })
-	deep := harness.NewTool("deep", "Deep", "Panics in a goroutine.", func(*collect.Session, nothingIn) (*oddOut, error) {
-		collect.Parallel([]int{1, 2, 3}, func(int, int) { panic("secret words") })
+	bad := harness.NewTool("bad", "Bad", "Panics.", func(*session.Session, nothingIn) (*oddOut, error) { panic("secret words") })
+	deep := harness.NewTool("deep", "Deep", "Panics in a goroutine.", func(*session.Session, nothingIn) (*oddOut, error) {
+		concurrent.Parallel([]int{1, 2, 3}, func(int, int) { panic("secret words") })
 		return &oddOut{}, nil
 	})
 	w := dialServer(t, t.Context(), collecttest.Replay(t, fixtures.Heimlabor(), fixtures.Options{}), append(tools.All(), bad, deep))
@@ -212,7 +213,7 @@ func TestAPanicEndsOneCallOnly(t *testing.T) {
 }
 
 func TestOddValuesArriveAsTheyAre(t *testing.T) {
-	odd := harness.NewTool("odd", "Odd", "Odd values.", func(*collect.Session, nothingIn) (*oddOut, error) {
+	odd := harness.NewTool("odd", "Odd", "Odd values.", func(*session.Session, nothingIn) (*oddOut, error) {
 		return &oddOut{Big: 9007199254740993, Text: "<none> && ok", Rows: []judge.Evidence{}}, nil
 	})
 	w := dialServer(t, t.Context(), collecttest.Replay(t, fixtures.Heimlabor(), fixtures.Options{}), []toolkit.Tool{odd})
@@ -261,7 +262,7 @@ func TestAuditNamesTheClient(t *testing.T) {
 }
 
 // noted looks for the commands of one question in the audit log.
-func noted(t *testing.T, env *collect.Env, tool, client string) {
+func noted(t *testing.T, env *session.Env, tool, client string) {
 	t.Helper()
 	n := 0
 	for _, l := range collecttest.AuditLines(t, env) {
@@ -299,7 +300,7 @@ func TestRepliesComeAfterTheInputEnded(t *testing.T) {
 func TestASignalEndsRunningCalls(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	entered := make(chan bool)
-	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *collect.Session, _ nothingIn) (*oddOut, error) {
+	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *session.Session, _ nothingIn) (*oddOut, error) {
 		close(entered)
 		<-s.Ctx.Done()
 		return nil, s.Ctx.Err()
@@ -321,7 +322,7 @@ func TestASignalEndsRunningCalls(t *testing.T) {
 
 func TestACancelledCallEnds(t *testing.T) {
 	entered, ended := make(chan bool), make(chan error, 1)
-	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *collect.Session, _ nothingIn) (*oddOut, error) {
+	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *session.Session, _ nothingIn) (*oddOut, error) {
 		close(entered)
 		<-s.Ctx.Done()
 		ended <- context.Cause(s.Ctx)
@@ -341,7 +342,7 @@ func TestACancelledCallEnds(t *testing.T) {
 // TestNobodyWaitsForACancelledCall: since 2026-07-28 it has no reply.
 func TestNobodyWaitsForACancelledCall(t *testing.T) {
 	entered := make(chan bool)
-	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *collect.Session, _ nothingIn) (*oddOut, error) {
+	slow := harness.NewTool("slow", "Slow", "Waits.", func(s *session.Session, _ nothingIn) (*oddOut, error) {
 		close(entered)
 		<-s.Ctx.Done()
 		return nil, s.Ctx.Err()
@@ -402,7 +403,7 @@ func TestCompletionTellsNoMoreThanTheTools(t *testing.T) {
 // TestToolList pins what every client is given and pays for.
 func TestToolList(t *testing.T) {
 	client, server := mcp.NewInMemoryTransports()
-	s := newServer(t.Context(), &collect.Env{}, tools.All())
+	s := newServer(t.Context(), &session.Env{}, tools.All())
 	go s.Run(t.Context(), server)
 	c, err := mcp.NewClient(&mcp.Implementation{Name: "t", Version: "1"}, nil).Connect(t.Context(), client, nil)
 	if err != nil {
@@ -454,7 +455,7 @@ func TestReportsHoldNoNull(t *testing.T) {
 func BenchmarkNewServer(b *testing.B) {
 	ts := tools.All()
 	for b.Loop() {
-		newServer(b.Context(), &collect.Env{}, ts)
+		newServer(b.Context(), &session.Env{}, ts)
 	}
 }
 
@@ -538,7 +539,7 @@ func TestPromptsDeclareTheirTools(t *testing.T) {
 }
 
 func TestFindingResourceSuggestsTools(t *testing.T) {
-	w := dialServer(t, t.Context(), &collect.Env{}, tools.All())
+	w := dialServer(t, t.Context(), &session.Env{}, tools.All())
 	w.hello()
 	w.send(`{"jsonrpc":"2.0","id":2,"method":"resources/read","params":{"uri":"pvelens://findings/BACKUP_STALE"}}`)
 	if r := w.reply(2); !strings.Contains(r.Raw, "Call recent_tasks") || strings.Contains(r.Raw, "pvelens recent-tasks") {

@@ -8,8 +8,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/parse/logscope"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -17,8 +17,8 @@ import (
 // The clients of an OAuth issuer share one server.
 func TestAKeptResultBelongsToItsCaller(t *testing.T) {
 	env, pager := harness.WithLogs(t, fixtures.Homelab(), nil), newPager(forSmallModels(tools.All()))
-	owner := collect.ForClient(t.Context(), "owner")
-	others := map[string]context.Context{"another client": collect.ForClient(t.Context(), "guest"), "a token without logs": logscope.Deny(owner)}
+	owner := session.ForClient(t.Context(), "owner")
+	others := map[string]context.Context{"another client": session.ForClient(t.Context(), "guest"), "a token without logs": logscope.Deny(owner)}
 	for _, c := range []struct{ tool, arguments, rest, sign string }{
 		{"diagnose", `"subject":"113/zigbee2mqtt","detail":"detailed"`, `"part":2`, "collected_at"},
 		{"list_guests", `"limit":2`, `"offset":2`, "reused_age_s"},

@@ -16,7 +16,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -36,11 +36,11 @@ func forSmallModels(ts []toolkit.Tool) []toolkit.Tool {
 // A reader calls tools, and follows what their results say about the rest.
 type reader struct {
 	*wire
-	env      *collect.Env
+	env      *session.Env
 	maxBytes int
 }
 
-func newReader(t *testing.T, env *collect.Env, isSmall bool) reader {
+func newReader(t *testing.T, env *session.Env, isSmall bool) reader {
 	w := dialServer(t, t.Context(), env, show.Either(isSmall, forSmallModels(tools.All()), tools.All()))
 	w.hello()
 	return reader{w, env, show.Either(isSmall, 8_000, 40_000)}
@@ -234,7 +234,7 @@ func TestLaterPagesOfAnyLimitReadNothing(t *testing.T) {
 func TestSixtyGuestsOrContainersFitOneResult(t *testing.T) {
 	guests := collecttest.Replay(t, harness.Generate(harness.Size{Nodes: 2, Guests: 60, Seed: 7}), fixtures.Options{})
 	containers := collecttest.Replay(t, harness.NewVMHomelab(30).Scenario(t), fixtures.Options{})
-	for tool, env := range map[string]*collect.Env{"list_guests": guests, "backup_coverage": guests, "list_guest_containers": containers, "list_services": containers} {
+	for tool, env := range map[string]*session.Env{"list_guests": guests, "backup_coverage": guests, "list_guest_containers": containers, "list_services": containers} {
 		if got, _ := newReader(t, env, false).get(tool, `{}`); len(got.Items) < 60 || got.Rest != "" {
 			t.Errorf("%s: %d of %d rows; %s", tool, len(got.Items), got.Total, got.Rest)
 		}

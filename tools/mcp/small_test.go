@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 )
 
 func TestSmallPresetIsSmallAndNamesOnlyItsTools(t *testing.T) {
 	preset := forSmallModels(SmallPreset(tools.All()))
-	w := dialServer(t, t.Context(), &collect.Env{}, preset)
+	w := dialServer(t, t.Context(), &session.Env{}, preset)
 	w.hello()
 	w.send(`{"jsonrpc":"2.0","id":2,"method":"tools/list"}`)
 	told := w.reply(2).Raw + instructions(preset)

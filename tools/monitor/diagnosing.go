@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -112,7 +112,7 @@ func (m *monitor) startCheck(due []inquiry) {
 	alive := m.machinesAlive()
 	m.isChecking = true
 	m.start(m.awake, func(j job) {
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			if p := openPaths(s); p != nil {
 				m.findExcuses(j, p, due, alive)
 			}
@@ -157,7 +157,7 @@ func (m *monitor) startDiagnosis(due []inquiry) {
 	m.start(ctx, func(j job) {
 		defer ReleaseMemory()
 		j.fleet.Connections.ResetBackoff()
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			s.UseDeepDeadline()
 			if p := openPaths(s); p == nil {
 				j.apply(func() { m.takeTraced(due, nil) })

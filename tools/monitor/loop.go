@@ -5,12 +5,12 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/transport"
 )
 
@@ -25,8 +25,8 @@ const (
 // A monitor is the state of the loop. Jobs get copies of what they need, and change it only through apply.
 type monitor struct {
 	Watcher
-	fleet    *collect.Fleet
-	reopen   func() (*collect.Env, error)
+	fleet    *session.Fleet
+	reopen   func() (*session.Env, error)
 	patrol   *sitecheck.Patrol
 	timeline *sitelog.Writer
 
@@ -53,7 +53,7 @@ type monitor struct {
 // Follow watches until ctx ends. It probes the sites and scans at the two intervals, and also scans when
 // something changes. reopen returns a new Env after the profile has changed. While another process follows
 // the profile, it waits to take over.
-func (w Watcher) Follow(ctx context.Context, probeEvery, scanEvery time.Duration, reopen func() (*collect.Env, error)) error {
+func (w Watcher) Follow(ctx context.Context, probeEvery, scanEvery time.Duration, reopen func() (*session.Env, error)) error {
 	f, err := w.Env.Fleet(w.Profile)
 	if err != nil {
 		return err
@@ -134,7 +134,7 @@ func (m *monitor) isDue(at time.Time) bool {
 type job struct {
 	Watcher
 	ctx    context.Context
-	fleet  *collect.Fleet
+	fleet  *session.Fleet
 	patrol *sitecheck.Patrol
 	// inLoop runs a change within the loop.
 	inLoop func(change func())

@@ -7,12 +7,14 @@ import (
 	"strconv"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/clusterhealth"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -31,7 +33,7 @@ type membership struct {
 }
 
 // membershipOf sends no command. lastState is called if a destination does not answer.
-func membershipOf(s *collect.Session, inv *collect.Inventory, at time.Time, lastState func() *history.Look) membership {
+func membershipOf(s *session.Session, inv *inventory.Inventory, at time.Time, lastState func() *history.Look) membership {
 	now := membership{at: at, present: map[string]bool{}, absent: map[uptime.FindingID][]uptime.LostNode{}}
 	for _, c := range inv.Clusters {
 		now.present[model.Subject(c.Name, "cluster")] = model.Quorate(c.State)
@@ -41,7 +43,7 @@ func membershipOf(s *collect.Session, inv *collect.Inventory, at time.Time, last
 				now.present[node.Place] = true
 				continue
 			}
-			for _, p := range show.Only(inv.Places(c), func(p *collect.Place) bool { return p.Node == name && !p.Template }) {
+			for _, p := range show.Only(inv.Places(c), func(p *inventory.Place) bool { return p.Node == name && !p.Template }) {
 				node.Guests = append(node.Guests, p.Who())
 				node.GuestPlaces = append(node.GuestPlaces, model.Subject(c.Name, "guest", strconv.Itoa(p.VMID)))
 			}
@@ -57,7 +59,7 @@ func membershipOf(s *collect.Session, inv *collect.Inventory, at time.Time, last
 		if len(inv.Clusters) > 0 {
 			name = e.Name()
 		}
-		if (len(inv.Clusters) == 0 || slices.Contains(inv.Unplaced, e)) && collect.IsDown(s, e) {
+		if (len(inv.Clusters) == 0 || slices.Contains(inv.Unplaced, e)) && inventory.IsDown(s, e) {
 			now.absent[uptime.FindingID{Code: history.UnreachableCode, Subject: model.HostSubject(name)}] = recallNode(lastState(), e)
 		}
 	}
@@ -65,7 +67,7 @@ func membershipOf(s *collect.Session, inv *collect.Inventory, at time.Time, last
 }
 
 // reachedIn waits for the destinations of all online nodes.
-func reachedIn(inv *collect.Inventory) map[string]bool {
+func reachedIn(inv *inventory.Inventory) map[string]bool {
 	reached := map[string]bool{}
 	for _, c := range inv.Clusters {
 		for _, name := range c.Nodes() {
@@ -78,7 +80,7 @@ func reachedIn(inv *collect.Inventory) map[string]bool {
 }
 
 // recallNode returns the node behind a destination as a state, which may be nil, remembers it.
-func recallNode(state *history.Look, e *collect.Entry) []uptime.LostNode {
+func recallNode(state *history.Look, e *session.Entry) []uptime.LostNode {
 	state = cmp.Or(state, &history.Look{})
 	places := slices.Sorted(maps.Keys(state.Facts))
 	own := show.Only(places, func(place string) bool {
@@ -116,12 +118,12 @@ func concernsMembership(f history.Finding) bool {
 }
 
 // judgeAbsent returns the findings that a scan would have about the absent nodes.
-func (ms *membership) judgeAbsent(s *collect.Session, j judge.Judge, inv *collect.Inventory) []history.Finding {
+func (ms *membership) judgeAbsent(s *session.Session, j judge.Judge, inv *inventory.Inventory) []history.Finding {
 	var found []*judge.Finding
 	for _, c := range inv.Clusters {
 		if slices.ContainsFunc(c.Nodes(), func(name string) bool { return model.Offline(c.State, name) }) {
 			facts := model.ClusterFacts{Display: c.Name, Cluster: c.View(inv), Now: s.Judged}
-			facts.Corosync, facts.Quorum = collect.ReadQuorum(s, c)
+			facts.Corosync, facts.Quorum = clusterhealth.ReadQuorum(s, c)
 			_, own := j.ClusterHealthOf(facts, true)
 			found = append(found, own...)
 		}

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -24,8 +26,8 @@ type nodeChecks struct {
 	returningSince time.Time
 }
 
-func (m *monitor) clusters() []*collect.Cluster {
-	return show.Only(cmp.Or(m.inv, &collect.Inventory{}).Clusters, func(c *collect.Cluster) bool { return !c.Lone })
+func (m *monitor) clusters() []*inventory.Cluster {
+	return show.Only(cmp.Or(m.inv, &inventory.Inventory{}).Clusters, func(c *inventory.Cluster) bool { return !c.Lone })
 }
 
 func (m *monitor) probedSites() []*uptime.Site {
@@ -52,7 +54,7 @@ func (m *monitor) hasUnprobedNode() bool {
 			probed[front.Host.Node] = true
 		}
 	}
-	return slices.ContainsFunc(m.clusters(), func(c *collect.Cluster) bool {
+	return slices.ContainsFunc(m.clusters(), func(c *inventory.Cluster) bool {
 		return slices.ContainsFunc(c.Nodes(), func(name string) bool { return !probed[name] })
 	})
 }
@@ -68,14 +70,14 @@ func (m *monitor) startNodeCheck() {
 	isForMessage := m.isNodeReturning() || slices.ContainsFunc(m.sites, needsCheck)
 	switch {
 	case isForMessage && m.isDue(m.nodesCheckedAt.Add(m.patience()/4)):
-		m.checkNodes(collect.NeedConfigs | collect.NeedCluster | collect.NeedHA)
+		m.checkNodes(inventory.NeedConfigs | inventory.NeedCluster | inventory.NeedHA)
 	case m.hasUnprobedNode() && m.isDue(later(m.nodesCheckedAt, m.scannedAt).Add(time.Minute)):
 		m.checkNodes(0)
 	}
 }
 
 // checkNodes starts a scan if the membership has changed. It judges that itself if it reads any details.
-func (m *monitor) checkNodes(details collect.Need) {
+func (m *monitor) checkNodes(details inventory.Need) {
 	began := m.now
 	awaitsSSH := slices.ContainsFunc(m.nodeAlerts(), func(f history.Finding) bool { return f.Code == history.UnreachableCode })
 	m.nodesCheckedAt, m.isCheckingNodes = began, true
@@ -83,9 +85,9 @@ func (m *monitor) checkNodes(details collect.Need) {
 		if details != 0 {
 			j.fleet.Connections.ResetBackoff()
 		}
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			inv, _ := collect.ReadInventoryIfAny(s, details) // without one, all destinations are absent
-			inv = cmp.Or(inv, &collect.Inventory{})
+			inv = cmp.Or(inv, &inventory.Inventory{})
 			now := membershipOf(s, inv, began, sync.OnceValue(history.Folder(j.fleet.History).Last))
 			if awaitsSSH {
 				now.reached = reachedIn(inv)

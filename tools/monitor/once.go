@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
@@ -18,6 +18,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -37,7 +38,7 @@ func (w Watcher) Once(ctx context.Context) error {
 	before := history.Folder(f.History).Last()
 	var readings map[string]*reading
 	var known []*uptime.Site
-	found, err := w.scanWithRetry(ctx, f, scanRequest{before, true, true, func(s *collect.Session, result *scan.Result, out *scanned) {
+	found, err := w.scanWithRetry(ctx, f, scanRequest{before, true, true, func(s *session.Session, result *scan.Result, out *scanned) {
 		if known = out.sites; result.Plan == nil && !out.isCutOff {
 			out.sites, known = w.askDevices(s, result)
 		}
@@ -66,8 +67,8 @@ func (w Watcher) Once(ctx context.Context) error {
 
 // askDevices probes the listed devices for a scan that has read no node, and adds their outages to it. It also
 // returns all sites that earlier scans have found.
-func (w Watcher) askDevices(s *collect.Session, result *scan.Result) (devices, known []*uptime.Site) {
-	w.withSession(s.Caller, func(probing *collect.Session) { // the scan may have used up its time
+func (w Watcher) askDevices(s *session.Session, result *scan.Result) (devices, known []*uptime.Site) {
+	w.withSession(s.Caller, func(probing *session.Session) { // the scan may have used up its time
 		patrol := sitecheck.NewPatrol()
 		known = show.Each(patrol.Recall(probing), func(seen sitealert.Sighting) *uptime.Site { return seen.Site })
 		for _, seen := range patrol.Round(probing, nil) {
@@ -82,7 +83,7 @@ func (w Watcher) askDevices(s *collect.Session, result *scan.Result) (devices, k
 }
 
 // explainNews asks why about the outages that are new, or whose cause has changed.
-func (w Watcher) explainNews(s *collect.Session, findings []judge.Finding, readings map[string]*reading, open map[string]*sitealert.Entry) {
+func (w Watcher) explainNews(s *session.Session, findings []judge.Finding, readings map[string]*reading, open map[string]*sitealert.Entry) {
 	const longest = 40 * time.Second
 	asking := s.Isolated()
 	var cancel context.CancelFunc
@@ -93,7 +94,7 @@ func (w Watcher) explainNews(s *collect.Session, findings []judge.Finding, readi
 		return alert == nil || alert.Diagnosis().Early || alert.Diagnosis().Cause != r.site.Cause
 	}
 	for _, alike := range groupAlike(findings, readings) {
-		if collect.LastInventory(s) == nil && len(s.Nodes) > 0 || !slices.ContainsFunc(alike, isNews) {
+		if inventory.Last(s) == nil && len(s.Nodes) > 0 || !slices.ContainsFunc(alike, isNews) {
 			continue
 		}
 		for _, r := range w.explain(asking, alike) {
@@ -103,7 +104,7 @@ func (w Watcher) explainNews(s *collect.Session, findings []judge.Finding, readi
 }
 
 // asOnlyObserver returns the look of a scan whose own probes decide about the sites.
-func (s *scanned) asOnlyObserver(f *collect.Fleet, readings map[string]*reading, paused pauses) *history.Look {
+func (s *scanned) asOnlyObserver(f *session.Fleet, readings map[string]*reading, paused pauses) *history.Look {
 	for i, found := range s.look.Findings {
 		if r := readings[found.Key]; r != nil && found.Code == uptime.DownCode {
 			report := r.report
@@ -153,9 +154,9 @@ func (s *scanned) asOnlyObserver(f *collect.Fleet, readings map[string]*reading,
 	})
 }
 
-func reminds(f *collect.Fleet) bool { return f.Profile.Probe && !f.Profile.NoReminders }
+func reminds(f *session.Fleet) bool { return f.Profile.Probe && !f.Profile.NoReminders }
 
-func (w Watcher) recordOnce(f *collect.Fleet, found *scanned, state *history.Look, paused pauses) error {
+func (w Watcher) recordOnce(f *session.Fleet, found *scanned, state *history.Look, paused pauses) error {
 	if !f.Profile.Probe || f.Source != "" || w.Env.At != nil {
 		return nil
 	}

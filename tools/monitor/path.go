@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sitecheck"
@@ -18,6 +19,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -43,20 +45,20 @@ type question struct {
 
 // paths is what has been read so far.
 type paths struct {
-	s         *collect.Session
-	inv       *collect.Inventory
+	s         *session.Session
+	inv       *inventory.Inventory
 	directory *locate.Directory
 	picture   picture
 }
 
 // openPaths returns nil if no node answers.
-func openPaths(s *collect.Session) *paths {
+func openPaths(s *session.Session) *paths {
 	s.Whole = true
 	inv, err := collect.ReadInventoryIfAny(s, scan.Needs)
-	if err != nil && len(collect.DockerHosts(s)) == 0 {
+	if err != nil && len(inventory.DockerHosts(s)) == 0 {
 		return nil
 	}
-	inv = cmp.Or(inv, &collect.Inventory{})
+	inv = cmp.Or(inv, &inventory.Inventory{})
 	remembered, _ := baseline.Known(s)
 	return &paths{s: s, inv: inv, directory: locate.Open(s, inv, remembered)}
 }

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,7 +21,7 @@ type pause struct {
 
 type pauses []pause
 
-func (w Watcher) pausesOf(f *collect.Fleet, hosts []services.Host, siteAt func(url string) *uptime.Site) pauses {
+func (w Watcher) pausesOf(f *session.Fleet, hosts []services.Host, siteAt func(url string) *uptime.Site) pauses {
 	return show.Each(w.Tools.Pauses(f), func(own history.Pause) pause {
 		p := pause{own, map[string]bool{}}
 		for i, h := range hosts {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/history/sitealert"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -51,10 +51,10 @@ func (m *monitor) startProbes() {
 			w.search.confirmedAt = m.now
 		}
 		m.confirmed = show.Either(m.isDue(m.roundAt), append(except, urls...), nil)
-		m.probe(func(p *sitecheck.Patrol, s *collect.Session) []sitealert.Sighting { return p.Confirm(s, urls) })
+		m.probe(func(p *sitecheck.Patrol, s *session.Session) []sitealert.Sighting { return p.Confirm(s, urls) })
 	case m.isDue(m.roundAt):
 		m.roundAt, m.catchUpAt, m.confirmed = m.now.Add(m.probeEvery), time.Time{}, nil
-		m.probe(func(p *sitecheck.Patrol, s *collect.Session) []sitealert.Sighting { return p.Round(s, except) })
+		m.probe(func(p *sitecheck.Patrol, s *session.Session) []sitealert.Sighting { return p.Round(s, except) })
 	case !m.catchUpAt.IsZero() && m.isDue(m.catchUpAt):
 		m.catchUpAt = time.Time{}
 		m.probe((*sitecheck.Patrol).CatchUp)
@@ -62,14 +62,14 @@ func (m *monitor) startProbes() {
 }
 
 // probe sends nothing unless the profile still permits what it did when the last scan chose the sites.
-func (m *monitor) probe(send func(*sitecheck.Patrol, *collect.Session) []sitealert.Sighting) {
+func (m *monitor) probe(send func(*sitecheck.Patrol, *session.Session) []sitealert.Sighting) {
 	began, date := m.now, m.fleet.Now()
 	m.probingSince = began
 	m.start(m.awake, func(j job) {
 		var sightings []sitealert.Sighting
 		edited, err := j.editedProfile()
 		if err == nil && (edited == nil || probesAlike(*edited, *j.fleet.Profile)) {
-			j.withSession(j.ctx, func(s *collect.Session) { sightings = send(j.patrol, s) })
+			j.withSession(j.ctx, func(s *session.Session) { sightings = send(j.patrol, s) })
 		}
 		j.apply(func() {
 			m.noteProfile(edited != nil && j.fleet == m.fleet, err)

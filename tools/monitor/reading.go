@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"pvelens/tools/answer/conclusion"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -116,7 +116,7 @@ func withSiteFindings(j judge.Judge, sites []*uptime.Site, others []judge.Findin
 
 // explain asks why about the first of some sites, which also reads recent changes and, if that is allowed,
 // logs. It returns their readings with its answer, or as they were.
-func (w Watcher) explain(s *collect.Session, alike []*reading) []*reading {
+func (w Watcher) explain(s *session.Session, alike []*reading) []*reading {
 	asked := alike[0].site
 	answer, ok := w.Tools.Why(s.Isolated(), asked.URL())
 	if !ok || s.Ctx.Err() != nil || answer.Kind != conclusion.Explained && answer.Kind != conclusion.Failing {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/history"
@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -46,12 +47,12 @@ type scanRequest struct {
 	// decidesSites is set if no later probe confirms an outage.
 	decidesSites bool
 	// use runs while the session is open.
-	use func(*collect.Session, *scan.Result, *scanned)
+	use func(*session.Session, *scan.Result, *scanned)
 }
 
 // scanWithRetry scans a second time if the news may pass at once, or if a routine scan lacks what a deep scan
 // just found, since some checks see more in a deep scan.
-func (w Watcher) scanWithRetry(ctx context.Context, f *collect.Fleet, r scanRequest) (*scanned, error) {
+func (w Watcher) scanWithRetry(ctx context.Context, f *session.Fleet, r scanRequest) (*scanned, error) {
 	deep := r.before == nil || r.mayBeDeep && model.ValueOr(w.Env.At, f.Now()).Sub(r.before.DeepAt).Abs() >= deepScanInterval
 	first, err := w.scan(ctx, deep, r)
 	if err != nil {
@@ -85,8 +86,8 @@ func mayPassAtOnce(p history.Piece) bool {
 
 func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, error) {
 	out := &scanned{began: time.Now(), undecided: map[uptime.FindingID]bool{}}
-	look, observed, err := w.Tools.Scan(ctx, w.Env, w.Profile, deep, func(s *collect.Session, result *scan.Result) {
-		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && collect.AreProbesOn(s)
+	look, observed, err := w.Tools.Scan(ctx, w.Env, w.Profile, deep, func(s *session.Session, result *scan.Result) {
+		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && probes.AreOn(s)
 		out.isCutOff = slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Code == sitesUnreachableCode })
 		if result.Plan != nil {
 			out.sites, out.retired = result.Plan.Distinct(), result.Plan.Retired()
@@ -193,7 +194,7 @@ func openOutages(state *history.Look) map[string]*sitealert.Entry {
 
 // withSilentMachine returns a site that a scan could not read with the excuse or the cause that follows if its
 // machine does not answer, or nil. probed are the sites of which some may show that it is running.
-func withSilentMachine(f *collect.Fleet, site *uptime.Site, findings []judge.Finding, probed []*uptime.Site) *uptime.Site {
+func withSilentMachine(f *session.Fleet, site *uptime.Site, findings []judge.Finding, probed []*uptime.Site) *uptime.Site {
 	h := site.Front.Host
 	isOnNode := model.ThingOf(h.Place).Kind != "host"
 	silent := model.Find(findings, func(found judge.Finding) bool {

@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/glance"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/history"
 	"pvelens/tools/history/sitealert"
@@ -16,6 +17,7 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/tunnels"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -31,7 +33,7 @@ type scanning struct {
 	scannedAt time.Time
 	isPartial bool
 	// These come from the last scan that could read them.
-	inv       *collect.Inventory
+	inv       *inventory.Inventory
 	hosts     []services.Host
 	processes *glance.Watch
 	retired   []string
@@ -45,7 +47,7 @@ type scanning struct {
 // sitesOfScan is what a monitor takes from a scan while its session is open.
 type sitesOfScan struct {
 	sightings []sitealert.Sighting
-	inv       *collect.Inventory
+	inv       *inventory.Inventory
 }
 
 // startScan lets a routine scan wait for the diagnoses, which it would slow down.
@@ -92,13 +94,13 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 		j.fleet.Connections.ResetBackoff()
 		var own sitesOfScan
 		request := scanRequest{before: history.Folder(j.fleet.History).Last(), mayBeDeep: mayBeDeep}
-		request.use = func(s *collect.Session, result *scan.Result, out *scanned) {
+		request.use = func(s *session.Session, result *scan.Result, out *scanned) {
 			plan := result.Plan
 			if j.hasLostNodes(out.sites) {
 				plan, out.sites, out.isPartial = nil, nil, true
 			}
 			if own = (sitesOfScan{sightings: j.patrol.Adopt(plan)}); plan != nil {
-				own.inv = cmp.Or(collect.LastInventory(s), &collect.Inventory{})
+				own.inv = cmp.Or(inventory.Last(s), &inventory.Inventory{})
 			}
 		}
 		found, err := j.scanWithRetry(j.ctx, j.fleet, request)
@@ -121,9 +123,9 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 // Their last verification then stands, as it does if SSH fails between two scans.
 func (j job) hasLostNodes(sites []*uptime.Site) (isLost bool) {
 	if slices.ContainsFunc(sites, func(site *uptime.Site) bool { return site.Watched && site.Front.Skip != "" && !site.IsHalted() }) {
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			_, err := collect.ReadInventoryIfAny(s, 0)
-			isLost = err != nil && len(s.Nodes) > 0 && len(collect.DockerHosts(s)) == 0
+			isLost = err != nil && len(s.Nodes) > 0 && len(inventory.DockerHosts(s)) == 0
 		})
 	}
 	return isLost
@@ -146,7 +148,7 @@ func (m *monitor) followProfile(j job, isFirst bool) job {
 	}
 	j.inLoop(func() { m.Env, m.fleet, m.patrol, m.rejected = j.Env, j.fleet, j.patrol, err })
 	if isFirst || edited != nil {
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			recalled := j.patrol.Recall(s)
 			j.inLoop(func() { m.keepOnly(recalled) })
 		})
@@ -228,8 +230,8 @@ func (m *monitor) glanceNow() {
 		if processes == nil {
 			return
 		}
-		j.withSession(j.ctx, func(s *collect.Session) {
-			inv, _ := collect.ReadInventoryIfAny(s, collect.NeedConfigs) // its absence is a change
+		j.withSession(j.ctx, func(s *session.Session) {
+			inv, _ := collect.ReadInventoryIfAny(s, inventory.NeedConfigs) // its absence is a change
 			if verdict = processes.Look(s, inv); verdict == glance.Same && (inv != nil || len(s.Nodes) == 0) {
 				j.patrol.Renew(s, inv)
 			}

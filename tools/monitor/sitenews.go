@@ -6,12 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -20,8 +21,8 @@ import (
 func (m *monitor) changedSites() (record *history.Look) {
 	m.readPauses()
 	m.forgetResolvedCauses()
-	m.withSession(m.awake, func(s *collect.Session) {
-		collect.Recall(s, cmp.Or(m.inv, &collect.Inventory{})) // which says whom the owner has ignored or accepted
+	m.withSession(m.awake, func(s *session.Session) {
+		inventory.Recall(s, cmp.Or(m.inv, &inventory.Inventory{})) // which says whom the owner has ignored or accepted
 		j := m.Tools.Judge(s)
 		down, reports, causes := m.outages(j)
 		sites := m.circumstances(j)

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 )
 
 // A stopped guest gets no probes, so only its node can say that it has started again.
@@ -38,9 +40,9 @@ func (m *monitor) checkStoppedGuests() {
 	}
 	m.scanningSince = m.now
 	m.start(m.awake, func(j job) {
-		j.withSession(j.ctx, func(s *collect.Session) {
+		j.withSession(j.ctx, func(s *session.Session) {
 			inv, _ := collect.ReadInventoryIfAny(s, 0) // the next glance notices a node that does not answer
-			for subject, guest := range sites.Guests(s, cmp.Or(inv, &collect.Inventory{})) {
+			for subject, guest := range sites.Guests(s, cmp.Or(inv, &inventory.Inventory{})) {
 				if !recent[subject].IsZero() && guest.Status == model.Running {
 					j.apply(func() { m.scanAt = m.now })
 				}

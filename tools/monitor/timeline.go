@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/history"
@@ -17,6 +16,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -94,7 +94,7 @@ func (m *monitor) record() {
 }
 
 // awaitTimeline returns nil without an error if ctx ends first.
-func awaitTimeline(ctx context.Context, f *collect.Fleet, interval time.Duration) (*sitelog.Writer, error) {
+func awaitTimeline(ctx context.Context, f *session.Fleet, interval time.Duration) (*sitelog.Writer, error) {
 	for attempt := 0; ; attempt++ {
 		past, err := sitelog.Open(f.History, interval)
 		if !errors.Is(err, history.ErrLocked) {
@@ -112,7 +112,7 @@ func awaitTimeline(ctx context.Context, f *collect.Fleet, interval time.Duration
 }
 
 // restoreUnsaved stores the outages that an earlier monitor announced while the disk was full.
-func restoreUnsaved(f *collect.Fleet, past *sitelog.Writer) error {
+func restoreUnsaved(f *session.Fleet, past *sitelog.Writer) error {
 	unlock, err := lockHistory(f)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -87,7 +87,7 @@ func (args Arguments) resolveAliases(ps []Param) error {
 		}
 		value, ok := args.Text(a.name)
 		if !ok {
-			return collect.Errorf(show.InvalidArgument, "%s must be text or a whole number", a.name)
+			return session.Errorf(show.InvalidArgument, "%s must be text or a whole number", a.name)
 		}
 		delete(args, a.name)
 		if value == "" || a.name == "guest_type" && strings.EqualFold(value, "all") {
@@ -108,7 +108,7 @@ func (args Arguments) resolveAliases(ps []Param) error {
 
 // onlyGuest puts guest/ before a bare name or VMID.
 func onlyGuest(name string) string {
-	if ref, _ := userinput.Guest(name); collect.Digits(name) || ref.VMID == 0 && ref.Name == name {
+	if ref, _ := userinput.Guest(name); session.Digits(name) || ref.VMID == 0 && ref.Name == name {
 		return "guest/" + name
 	}
 	return name
@@ -119,22 +119,22 @@ func onlyGuest(name string) string {
 func (a alias) merge(current, value string) (string, error) {
 	switch {
 	case !a.qualifies && current != "" && current != value:
-		return "", collect.Errorf(show.InvalidArgument, "give either %s or %s, not both", a.target, a.name)
+		return "", session.Errorf(show.InvalidArgument, "give either %s or %s, not both", a.target, a.name)
 	case !a.qualifies:
 		return value, nil
 	case current == "" && a.target == "subject":
 		cluster, node := path.Split(value)
 		return strings.TrimSuffix(cluster, "node/") + "node/" + node, nil
 	case current == "":
-		return "", collect.Errorf(show.InvalidArgument, "%s needs guest or vmid", a.name)
+		return "", session.Errorf(show.InvalidArgument, "%s needs guest or vmid", a.name)
 	case a.name == "node":
 		return current + " on " + value, nil
 	}
 	guestType, ok := userinput.Type(value)
 	if !ok {
-		return "", collect.Errorf(show.InvalidArgument, "guest_type must be lxc or qemu")
+		return "", session.Errorf(show.InvalidArgument, "guest_type must be lxc or qemu")
 	}
-	if !collect.Digits(current) {
+	if !session.Digits(current) {
 		return current, nil // only a bare VMID takes a type
 	}
 	return string(guestType) + "/" + current, nil
@@ -160,7 +160,7 @@ func (args Arguments) normaliseSpellings(ps []Param) error {
 		return nil
 	}
 	if protocol, _ := args.Text("protocol"); protocol != "" && !strings.EqualFold(protocol, port.Protocol) {
-		return collect.Errorf(show.InvalidArgument, "port %s contradicts protocol %s", show.Quote(text), show.Quote(protocol))
+		return session.Errorf(show.InvalidArgument, "port %s contradicts protocol %s", show.Quote(text), show.Quote(protocol))
 	}
 	args.SetText("protocol", port.Protocol)
 	return nil

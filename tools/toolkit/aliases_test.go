@@ -7,7 +7,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -16,7 +16,7 @@ import (
 )
 
 // resultText returns a call's JSON, or the text of its error.
-func resultText(t *testing.T, env *collect.Env, tool, args string) (string, bool) {
+func resultText(t *testing.T, env *session.Env, tool, args string) (string, bool) {
 	t.Helper()
 	result, err := toolkit.Named(tools.All(), tool).Call(t.Context(), env, []byte(args))
 	if err != nil {
@@ -53,7 +53,7 @@ func TestOtherSpellingsGiveTheSameResult(t *testing.T) {
 		}
 	}
 	lab := fixtures.Homelab()
-	newProcess := func() *collect.Env { // a second call may reuse a reply, and would state its age
+	newProcess := func() *session.Env { // a second call may reuse a reply, and would state its age
 		env := collecttest.Replay(t, lab, fixtures.Options{})
 		env.Uncut = true
 		return env
@@ -96,7 +96,7 @@ func TestUncutListsHaveNoDefaultLimit(t *testing.T) {
 		toolkit.Common
 		toolkit.Listed
 	}
-	many := harness.NewTool("many", "", "", func(_ *collect.Session, in input) (*guests.GuestList, error) {
+	many := harness.NewTool("many", "", "", func(_ *session.Session, in input) (*guests.GuestList, error) {
 		list := &guests.GuestList{}
 		_, list.Page = show.Cut(make([]int, 2000), in.Offset, in.Limit)
 		return list, nil

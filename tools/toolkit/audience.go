@@ -3,7 +3,7 @@ package toolkit
 import (
 	"context"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 )
 
 type screenKey struct{}
@@ -22,7 +22,7 @@ func withDefaultScreen(ctx context.Context, isScreen bool) context.Context {
 }
 
 // IsForScreen reports whether the result may be about a likely match of a name, whose own name a person would notice.
-func IsForScreen(s *collect.Session) bool {
+func IsForScreen(s *session.Session) bool {
 	isScreen, _ := s.Caller.Value(screenKey{}).(bool)
 	return isScreen
 }

@@ -7,7 +7,7 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/why"
@@ -48,7 +48,7 @@ func TestEveryAnswerHasABound(t *testing.T) {
 			r := reflect.New(tool.Out).Interface().(show.Tabler)
 			fill(reflect.ValueOf(r).Elem(), 24)
 			before := toolkit.SizeOf(r)
-			s := &collect.Session{Env: &collect.Env{}, Tool: tool.Name, Detailed: detailed}
+			s := &session.Session{Env: &session.Env{}, Tool: tool.Name, Detailed: detailed}
 			toolkit.Shorten(s, tool, r)
 			b, err := toolkit.Encode(r)
 			if err != nil {

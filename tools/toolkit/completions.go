@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // CompletionsOf offers the values of an argument that begin with prefix, from
 // what this process has seen; it dials nothing. The slice is never nil.
-func CompletionsOf(env *collect.Env, argument, prefix string) []string {
+func CompletionsOf(env *session.Env, argument, prefix string) []string {
 	env.Mu.Lock()
 	defer env.Mu.Unlock()
 	out := []string{}

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/why"
@@ -23,7 +23,7 @@ func TestLongDiagnosisKeepsEveryPossibleCause(t *testing.T) {
 		r.Causes = append(r.Causes, judge.RootCause{Need: judge.Need{What: text}, Role: "problem", Findings: []judge.Finding{{Code: "PORT_CONFLICT"}}})
 	}
 	r.Causes = slices.Insert(r.Causes, 5, judge.RootCause{Role: "problem", Findings: []judge.Finding{{Code: "BACKUP_STALE"}}})
-	toolkit.Shorten(&collect.Session{Env: &collect.Env{}}, why.DiagnoseTool, r)
+	toolkit.Shorten(&session.Session{Env: &session.Env{}}, why.DiagnoseTool, r)
 	if len(r.PossibleCauses) != 12 || len(r.Causes) != 12 || r.Causes[5].What != text {
 		t.Errorf("kept %d possible causes and %d causes", len(r.PossibleCauses), len(r.Causes))
 	}

@@ -3,7 +3,7 @@ package toolkit
 import (
 	"fmt"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,9 +21,9 @@ const DefaultRows, MaxAnswer = defaultRows, maxAnswer
 
 func MaxBytesOf(t Tool) int { return t.size.MaxBytes }
 
-func Shorten(s *collect.Session, t Tool, r show.Tabler) { shorten(s, t.size, r, defaultRows) }
+func Shorten(s *session.Session, t Tool, r show.Tabler) { shorten(s, t.size, r, defaultRows) }
 
-func InShort(t Tool, r show.Tabler) string { return inShort(&collect.Session{}, t.size, r) }
+func InShort(t Tool, r show.Tabler) string { return inShort(&session.Session{}, t.size, r) }
 
 func Parts(p *Pager, r show.Tabler) ([][]byte, error) { return p.encode(&resultPage{report: r}, true) }
 

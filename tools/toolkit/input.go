@@ -12,8 +12,9 @@ import (
 	"strings"
 	"unicode"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -104,7 +105,7 @@ func chosen(report reflect.Type, names string) ([]string, error) {
 			name = fieldAliases[name]
 		}
 		if !slices.Contains(known, name) {
-			return nil, collect.Errorf(show.InvalidArgument, "fields: rows have no field %s", show.Quote(name)).WithHint("available fields: %s", strings.Join(known, ", "))
+			return nil, session.Errorf(show.InvalidArgument, "fields: rows have no field %s", show.Quote(name)).WithHint("available fields: %s", strings.Join(known, ", "))
 		}
 		out = show.AppendOnce(out, name)
 	}
@@ -133,7 +134,7 @@ func (p Param) Flag() string { return strings.ReplaceAll(p.Name, "_", "-") }
 
 // ArgumentName names an argument in an error message: as a flag on the command line, which is
 // where results are uncut, and by its JSON name elsewhere.
-func ArgumentName(env *collect.Env, name string) string {
+func ArgumentName(env *session.Env, name string) string {
 	if env.Uncut {
 		return "--" + Param{Name: name}.Flag()
 	}
@@ -141,7 +142,7 @@ func ArgumentName(env *collect.Env, name string) string {
 }
 
 // labelled returns the parameters with the names that the caller knows them by.
-func labelled(env *collect.Env, ps []Param) []Param {
+func labelled(env *session.Env, ps []Param) []Param {
 	return show.Each(ps, func(p Param) Param {
 		if !p.Pos {
 			p.label = ArgumentName(env, p.Name)
@@ -180,7 +181,7 @@ type SearchText string
 // argumentType returns the [Param.Type] of a field, or "" if an argument cannot have its Go type.
 func argumentType(t reflect.Type) string {
 	switch {
-	case t == reflect.TypeFor[collect.Text]():
+	case t == reflect.TypeFor[inventory.Text]():
 		return "text"
 	case t.Kind() == reflect.String:
 		return "string"
@@ -208,7 +209,7 @@ func decode(ps []Param, raw json.RawMessage, in any) error {
 	args := Arguments{}
 	if s := bytes.TrimSpace(raw); len(s) > 0 && !bytes.Equal(s, []byte("null")) {
 		if err := json.Unmarshal(s, &args); err != nil {
-			return collect.Errorf(show.InvalidArgument, "arguments must be one JSON object")
+			return session.Errorf(show.InvalidArgument, "arguments must be one JSON object")
 		}
 	}
 	if err := args.resolveAliases(ps); err != nil {
@@ -219,7 +220,7 @@ func decode(ps []Param, raw json.RawMessage, in any) error {
 	}
 	for name := range args {
 		if !hasParam(ps, name) {
-			return collect.Errorf(show.InvalidArgument, "unknown argument %s", show.Quote(name)).WithHint("known arguments: %s", strings.Join(names(ps), ", "))
+			return session.Errorf(show.InvalidArgument, "unknown argument %s", show.Quote(name)).WithHint("known arguments: %s", strings.Join(names(ps), ", "))
 		}
 	}
 	for _, p := range ps {
@@ -227,7 +228,7 @@ func decode(ps []Param, raw json.RawMessage, in any) error {
 		if !ok || bytes.Equal(bytes.TrimSpace(arg), []byte("null")) {
 			if p.Required {
 				choices := show.If(p.Enum != nil, ", which is one of "+strings.Join(p.Enum, ", "))
-				return collect.Errorf(show.InvalidArgument, "%s is required: %s%s", p.Name, p.Help, choices)
+				return session.Errorf(show.InvalidArgument, "%s is required: %s%s", p.Name, p.Help, choices)
 			}
 			if p.Default == "" {
 				continue
@@ -246,7 +247,7 @@ func names(ps []Param) []string {
 }
 
 func (p Param) set(f reflect.Value, arg json.RawMessage) error {
-	bad := collect.Errorf(show.InvalidArgument, "%s must be %s", cmp.Or(p.label, p.Name), p.want())
+	bad := session.Errorf(show.InvalidArgument, "%s must be %s", cmp.Or(p.label, p.Name), p.want())
 	word := bytes.Trim(arg, "\" \t\r\n") // some clients send "5" for 5, and a command line has only text
 	switch p.Type {
 	case "integer":
@@ -283,7 +284,7 @@ func (p Param) set(f reflect.Value, arg json.RawMessage) error {
 		case s == show.Mask(s), strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsGraphic(r) }):
 			return bad
 		case f.Type() != reflect.TypeFor[SearchText]():
-			return collect.Errorf(show.InvalidArgument, "%s must not contain a password or token", cmp.Or(p.label, p.Name))
+			return session.Errorf(show.InvalidArgument, "%s must not contain a password or token", cmp.Or(p.label, p.Name))
 		}
 		f.SetString(s)
 	}
@@ -391,7 +392,7 @@ func (p Param) Schema() map[string]any {
 // ProfileArgument decodes a call's arguments as far as is needed to find its profile.
 func ProfileArgument(raw json.RawMessage) (args Arguments, profile string, err error) {
 	if strings.TrimSpace(string(raw)) != "" && json.Unmarshal(raw, &args) != nil {
-		return nil, "", collect.Errorf(show.InvalidArgument, "arguments must be one JSON object")
+		return nil, "", session.Errorf(show.InvalidArgument, "arguments must be one JSON object")
 	}
 	if args == nil {
 		args = Arguments{}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/guests"
@@ -18,7 +18,7 @@ func BenchmarkDecode(b *testing.B) {
 		Node     string `json:"node"`
 		Template *bool  `json:"template"`
 	}
-	ps := harness.NewTool("list", "", "", func(*collect.Session, input) (*guests.GuestList, error) { return nil, nil }).Params
+	ps := harness.NewTool("list", "", "", func(*session.Session, input) (*guests.GuestList, error) { return nil, nil }).Params
 	for b.Loop() {
 		var in input
 		if err := toolkit.Decode(ps, json.RawMessage(`{"limit":5,"node":"pve1","template":true}`), &in); err != nil {

@@ -6,26 +6,27 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
 	"pvelens/tools/parse/logscope"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // JudgeOf returns a judge with the profile's thresholds and ignore rules, and what a person has accepted.
-func JudgeOf(s *collect.Session) judge.Judge {
+func JudgeOf(s *session.Session) judge.Judge {
 	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Accepted: acceptedOf(s), New: newOf(s)}
-	j.Home = func(cluster string, vmid int) (string, string) { return collect.FindHome(s, cluster, vmid) }
+	j.Home = func(cluster string, vmid int) (string, string) { return inventory.FindHome(s, cluster, vmid) }
 	j.GuestLabel = guestLabelOf(s)
 	j.Login, j.VMLogin = loginOf(s), vmLoginOf(s)
 	j.IgnoresForGuest = func(code, subject string) bool {
-		return collect.IgnoresForGuest(s, code, subject) || ignoresAsHost(s, code, subject)
+		return inventory.IgnoresForGuest(s, code, subject) || ignoresAsHost(s, code, subject)
 	}
 	j.Now = s.Judged
-	j.AnyNode = func(cluster string) string { return collect.AnsweringNode(s, cluster) }
+	j.AnyNode = func(cluster string) string { return inventory.AnsweringNode(s, cluster) }
 	j.Flags = ProfileFlags(s)
 	j.ToolCall = ToolCallOf(s)
 	if !s.Profile.Logs.Any() {
@@ -38,19 +39,19 @@ func JudgeOf(s *collect.Session) judge.Judge {
 }
 
 // ignoresAsHost reports whether the profile ignores a finding under its guest's name in docker_hosts.
-func ignoresAsHost(s *collect.Session, code, subject string) bool {
+func ignoresAsHost(s *session.Session, code, subject string) bool {
 	return slices.ContainsFunc(s.Profile.Ignore, func(entry string) bool {
 		name, isOfCode := strings.CutPrefix(entry, code+":")
-		return isOfCode && slices.ContainsFunc(collect.LastInventory(s).FormerNames().AsHost(subject), func(former string) bool { return judge.IgnoreCovers(name, former) })
+		return isOfCode && slices.ContainsFunc(inventory.Last(s).FormerNames().AsHost(subject), func(former string) bool { return judge.IgnoreCovers(name, former) })
 	})
 }
 
 // newOf tells what earlier looks know of a guest's age.
-func newOf(s *collect.Session) func(string, int) *time.Time {
+func newOf(s *session.Session) func(string, int) *time.Time {
 	type key struct{}
 	return func(cluster string, vmid int) *time.Time {
-		last, _ := collect.Once(s, key{}, func() (*history.Look, error) { return history.Folder(s.History).Last(), nil })
-		inv := collect.LastInventory(s)
+		last, _ := session.Once(s, key{}, func() (*history.Look, error) { return history.Folder(s.History).Last(), nil })
+		inv := inventory.Last(s)
 		if last == nil || inv == nil {
 			return nil
 		}
@@ -62,14 +63,14 @@ func newOf(s *collect.Session) func(string, int) *time.Time {
 }
 
 // acceptedOf tells what a person has accepted of a finding, or is nil when there is nothing.
-func acceptedOf(s *collect.Session) func(*judge.Finding) string {
+func acceptedOf(s *session.Session) func(*judge.Finding) string {
 	type key struct{}
-	known, _ := collect.Once(s, key{}, func() ([]history.Acceptance, error) { return history.Folder(s.History).Accepted(), nil })
+	known, _ := session.Once(s, key{}, func() ([]history.Acceptance, error) { return history.Folder(s.History).Accepted(), nil })
 	if len(known) == 0 {
 		return nil
 	}
 	return func(f *judge.Finding) string {
-		inv := collect.LastInventory(s)
+		inv := inventory.Last(s)
 		if inv == nil {
 			return "" // nobody knows whose it is
 		}
@@ -89,7 +90,7 @@ func acceptedOf(s *collect.Session) func(*judge.Finding) string {
 }
 
 // NamesIn are the names of guests by subject.
-func NamesIn(inv *collect.Inventory) map[string]string {
+func NamesIn(inv *inventory.Inventory) map[string]string {
 	out := map[string]string{}
 	for _, g := range InventoryGuests(inv) {
 		out[g.Subject()] = g.Name
@@ -98,11 +99,11 @@ func NamesIn(inv *collect.Inventory) map[string]string {
 }
 
 // guestLabelOf labels guests from the session's latest inventory.
-func guestLabelOf(s *collect.Session) func(subject string) string {
-	type key struct{ inv *collect.Inventory }
+func guestLabelOf(s *session.Session) func(subject string) string {
+	type key struct{ inv *inventory.Inventory }
 	return func(subject string) string {
-		inv := collect.LastInventory(s)
-		labels, _ := collect.Once(s, key{inv}, func() (map[string]string, error) {
+		inv := inventory.Last(s)
+		labels, _ := session.Once(s, key{inv}, func() (map[string]string, error) {
 			return judge.GuestLabels(InventoryGuests(inv)), nil
 		})
 		return labels[subject]
@@ -110,7 +111,7 @@ func guestLabelOf(s *collect.Session) func(subject string) string {
 }
 
 // InventoryGuests lists the guests of all clusters. inv is nil for a profile with only Docker hosts.
-func InventoryGuests(inv *collect.Inventory) []model.Guest {
+func InventoryGuests(inv *inventory.Inventory) []model.Guest {
 	if inv == nil {
 		return nil
 	}

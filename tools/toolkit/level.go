@@ -5,7 +5,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,6 +23,6 @@ func (t Tool) WorksIn(p *profiles.Profile) bool {
 }
 
 // BeyondReports is the error for any other question to a profile with the level reports.
-func BeyondReports(p *profiles.Profile) *collect.Error {
-	return collect.Errorf(show.Refused, "this needs allow = %q; profile %s has %q", allowlist.Guests, p.Name, p.Allow).WithCause(show.CauseNotAllowed)
+func BeyondReports(p *profiles.Profile) *session.Error {
+	return session.Errorf(show.Refused, "this needs allow = %q; profile %s has %q", allowlist.Guests, p.Name, p.Allow).WithCause(show.CauseNotAllowed)
 }

@@ -5,15 +5,16 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 )
 
 // loginOf tells the command builder how the profile reaches each host.
-func loginOf(s *collect.Session) func(cluster, host string) judge.Login {
+func loginOf(s *session.Session) func(cluster, host string) judge.Login {
 	return func(cluster, name string) judge.Login {
 		become := allowlist.Become(s.Profile.Become)
-		entry := collect.FindDestination(s, cluster, name)
+		entry := inventory.FindDestination(s, cluster, name)
 		if entry == nil || become == allowlist.ViaGate {
 			return judge.Login{}
 		}
@@ -38,9 +39,9 @@ func loginOf(s *collect.Session) func(cluster, host string) judge.Login {
 }
 
 // vmLoginOf is loginOf for the VMs that have an SSH login of their own.
-func vmLoginOf(s *collect.Session) func(subject string) (string, judge.Login) {
+func vmLoginOf(s *session.Session) func(subject string) (string, judge.Login) {
 	return func(subject string) (string, judge.Login) {
-		host := collect.FindOwnerLogin(s, subject)
+		host := inventory.FindOwnerLogin(s, subject)
 		if host == nil {
 			return "", judge.Login{}
 		}
@@ -54,12 +55,12 @@ func vmLoginOf(s *collect.Session) func(subject string) (string, judge.Login) {
 
 // ProfileFlags returns the flags that select the session's profile in a suggested pvelens
 // command. The only configured profile needs none.
-func ProfileFlags(s *collect.Session) []string {
+func ProfileFlags(s *session.Session) []string {
 	if s.Env.Recording != "" {
 		return []string{"--replay", s.Env.Recording}
 	}
 	type key struct{}
-	flags, _ := collect.Once(s, key{}, func() ([]string, error) {
+	flags, _ := session.Once(s, key{}, func() ([]string, error) {
 		const demo = "demo"
 		name := s.Profile.Name
 		hasOthers := slices.ContainsFunc(s.Env.ProfileNames(name), func(other string) bool {

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/parse/logscope"
+	"pvelens/tools/session"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 // A PageOwner is the part of a cache key that says whose read it was. It includes the caller's log
 // access, so that no quoted line reaches a token without that scope, or outlasts a change to the profile.
 type PageOwner struct {
-	fleet            *collect.Fleet
+	fleet            *session.Fleet
 	client           string
 	hasLogScope      bool
 	allowsAllLogs    bool
@@ -26,11 +26,11 @@ type PageOwner struct {
 }
 
 // PageOwnerOf identifies the caller of a session.
-func PageOwnerOf(s *collect.Session) PageOwner {
+func PageOwnerOf(s *session.Session) PageOwner {
 	logs := s.Logs().Access()
 	return PageOwner{
 		fleet:            s.Fleet,
-		client:           collect.Client(s.Caller),
+		client:           session.Client(s.Caller),
 		hasLogScope:      !logscope.Denied(s.Caller),
 		allowsAllLogs:    logs.All,
 		machinesWithLogs: strings.Join(logs.Only, " "),

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -46,7 +46,7 @@ type pagedCall struct {
 type pagedCallKey struct{}
 
 // pagedCallOf returns nil if the session's client takes results of any size.
-func pagedCallOf(s *collect.Session) *pagedCall {
+func pagedCallOf(s *session.Session) *pagedCall {
 	call, _ := s.Ctx.Value(pagedCallKey{}).(*pagedCall)
 	return call
 }
@@ -60,7 +60,7 @@ type encodedPart struct {
 func (*encodedPart) Tables() []show.Table { return nil }
 
 // Call is [Tool.Call] with the further argument part. It returns JSON.
-func (p *Pager) Call(ctx context.Context, env *collect.Env, t Tool, raw json.RawMessage) ([]byte, error) {
+func (p *Pager) Call(ctx context.Context, env *session.Env, t Tool, raw json.RawMessage) ([]byte, error) {
 	call := &pagedCall{pager: p}
 	var args Arguments
 	if json.Unmarshal(raw, &args) == nil && args["part"] != nil { // the tool reports what is not an object
@@ -78,21 +78,21 @@ func (p *Pager) Call(ctx context.Context, env *collect.Env, t Tool, raw json.Raw
 	return r.(*encodedPart).text, nil
 }
 
-func pagerKeyOf(s *collect.Session, in Input) pagerKey {
+func pagerKeyOf(s *session.Session, in Input) pagerKey {
 	arguments, _ := json.Marshal(in) // they were decoded from JSON
 	return pagerKey{PageOwnerOf(s), s.Tool, string(arguments)}
 }
 
 // answerInParts returns the part that a call asks for.
-func answerInParts(s *collect.Session, call *pagedCall, size sizePolicy, q request) (show.Tabler, error) {
+func answerInParts(s *session.Session, call *pagedCall, size sizePolicy, q request) (show.Tabler, error) {
 	p, key := call.pager, pagerKeyOf(s, q.args)
 	if call.Part > 1 {
 		parts, found := p.parts.Get(key)
 		if !found {
-			return nil, collect.Errorf(show.NotFound, "no recent result with these arguments has further parts").WithHint("call again without part")
+			return nil, session.Errorf(show.NotFound, "no recent result with these arguments has further parts").WithHint("call again without part")
 		}
 		if call.Part > len(parts) {
-			return nil, collect.Errorf(show.InvalidArgument, "the result has only %d parts", len(parts))
+			return nil, session.Errorf(show.InvalidArgument, "the result has only %d parts", len(parts))
 		}
 		return &encodedPart{text: parts[call.Part-1]}, nil
 	}
@@ -105,7 +105,7 @@ func answerInParts(s *collect.Session, call *pagedCall, size sizePolicy, q reque
 	}
 	parts, err := p.encode(page, s.Detailed)
 	if err != nil {
-		return nil, collect.Errorf(show.Internal, "cannot encode the result: %s", err)
+		return nil, session.Errorf(show.Internal, "cannot encode the result: %s", err)
 	}
 	if len(parts) > 1 {
 		p.parts.Put(key, parts)
@@ -136,7 +136,7 @@ type resultPage struct {
 }
 
 // pageOf reads all rows of a list at once, and takes later pages from those.
-func pageOf(s *collect.Session, p *Pager, size sizePolicy, q request) (*resultPage, error) {
+func pageOf(s *session.Session, p *Pager, size sizePolicy, q request) (*resultPage, error) {
 	paging := q.paging
 	if paging == nil {
 		r, err := q.read(s, size)

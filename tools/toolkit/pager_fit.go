@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -32,7 +32,7 @@ func (p *Pager) textBytes() int {
 }
 
 // PageBytes returns the length of a typical result that fits one page, if the call is a [Pager]'s.
-func PageBytes(s *collect.Session) (room int, isPaged bool) {
+func PageBytes(s *session.Session) (room int, isPaged bool) {
 	if call := pagedCallOf(s); call != nil {
 		return call.pager.textBytes(), true
 	}
@@ -40,14 +40,14 @@ func PageBytes(s *collect.Session) (room int, isPaged bool) {
 }
 
 // FitsPage reports whether a result leaves some bytes of its page free. The call must be a [Pager]'s.
-func FitsPage(s *collect.Session, r show.Tabler, free int) bool {
+func FitsPage(s *session.Session, r show.Tabler, free int) bool {
 	p := pagedCallOf(s).pager
 	text, _ := Encode(r) // encode reports an error
 	return len(text) <= p.textBytes()-free && p.sizeOf(string(text)) <= p.MaxBytes-free*p.sizeOf(" ")
 }
 
 // shorten makes a result concise. It only leaves out what detail=detailed returns.
-func (p *Pager) shorten(s *collect.Session, size sizePolicy, r show.Tabler, hasLimit bool) {
+func (p *Pager) shorten(s *session.Session, size sizePolicy, r show.Tabler, hasLimit bool) {
 	dropStructuredText(size, r)
 	if s.Fields != nil {
 		omitAsides(r)

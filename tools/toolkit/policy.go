@@ -3,7 +3,7 @@ package toolkit
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/model/column"
 	"pvelens/tools/show"
 )
@@ -14,7 +14,7 @@ type Policy[In Input, R show.Tabler] struct {
 	// Deep reports whether a call gets the longer deadline of a deep scan. See [Always].
 	Deep func(In) bool
 	// EarlyReads begin on each machine as soon as they can, and not when the tool gets to them.
-	EarlyReads []*collect.EarlyRead
+	EarlyReads []*docker.EarlyRead
 	// Limit returns the number of rows of a call. An input that embeds [Paged] does not need it.
 	Limit func(In) int
 	// ReadsOnlyItsPage keeps a [Pager] from reading all rows with the first page.

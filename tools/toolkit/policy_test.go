@@ -11,7 +11,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/addresses"
@@ -115,7 +115,7 @@ func argumentsOf(tool toolkit.Tool, more ...string) json.RawMessage {
 	return json.RawMessage("{" + strings.Join(members, ",") + "}")
 }
 
-func demoEnv(t *testing.T) *collect.Env {
+func demoEnv(t *testing.T) *session.Env {
 	env := collecttest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	_, profile := collecttest.Behind(t, env)
 	profile.Logs.All = true

@@ -6,8 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -28,7 +29,7 @@ const (
 
 // InBrief reports whether rows need only what a concise answer tells. Fields that were
 // asked for by name are always told.
-func InBrief(s *collect.Session) bool { return !s.Detailed && !s.Env.Uncut && s.Fields == nil }
+func InBrief(s *session.Session) bool { return !s.Detailed && !s.Env.Uncut && s.Fields == nil }
 
 // A summarised report writes its own summary.
 type summarised interface{ Sentence() string }
@@ -37,7 +38,7 @@ type summarised interface{ Sentence() string }
 type judged interface{ Judged() []judge.Finding }
 
 // inShort is what a report says of itself, and the most urgent of what was found.
-func inShort(s *collect.Session, p sizePolicy, r show.Tabler) string {
+func inShort(s *session.Session, p sizePolicy, r show.Tabler) string {
 	text := r.Head().InShort
 	if t, ok := r.(summarised); ok {
 		text = t.Sentence()
@@ -45,7 +46,7 @@ func inShort(s *collect.Session, p sizePolicy, r show.Tabler) string {
 	if f, ok := r.(judged); ok && !optional(p.StatesUrgent, r) {
 		found, room := f.Judged(), mostInShort-len(text)
 		if len(found) > 0 && found[0].Severity != judge.Info && room > 80 { // else no sentence fits
-			names := judge.GuestLabels(InventoryGuests(collect.LastInventory(s)))
+			names := judge.GuestLabels(InventoryGuests(inventory.Last(s)))
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}
@@ -54,12 +55,12 @@ func inShort(s *collect.Session, p sizePolicy, r show.Tabler) string {
 
 // ForModel reports whether rows can do even without what people's tables have columns
 // for. Whoever raises the limit gets whole ones.
-func ForModel(s *collect.Session, limit int) bool {
+func ForModel(s *session.Session, limit int) bool {
 	return s.Fields == nil && !Uncut(s, limit)
 }
 
 // Uncut reports whether somebody asked for more than a concise answer.
-func Uncut(s *collect.Session, limit int) bool {
+func Uncut(s *session.Session, limit int) bool {
 	return s.Detailed || s.Env.Uncut || limit > ConciseLimit && limit != defaultRows && limit != allConciseRows
 }
 
@@ -67,7 +68,7 @@ func Uncut(s *collect.Session, limit int) bool {
 // quarter. Then lists give up their last rows, last those that take most. Only what is
 // counted can go: in more_NAME, or in the page. Where that is not enough, a node has sent
 // too much within a row: no list is spared then.
-func shorten(s *collect.Session, p sizePolicy, r show.Tabler, limit int) {
+func shorten(s *session.Session, p sizePolicy, r show.Tabler, limit int) {
 	if p.Whole {
 		return
 	}

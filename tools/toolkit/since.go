@@ -4,23 +4,23 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
 // ParseSince reads the start of a period that ends now. Empty text gives the zero time.
-func ParseSince(s *collect.Session, text string) (time.Time, error) {
+func ParseSince(s *session.Session, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
 	name := ArgumentName(s.Env, "since")
 	since, err := show.Moment(text, s.Judged)
 	if err != nil {
-		return time.Time{}, collect.Errorf(show.InvalidArgument, "%s: %v", name, err)
+		return time.Time{}, session.Errorf(show.InvalidArgument, "%s: %v", name, err)
 	}
 	if since.After(s.Judged) {
-		return time.Time{}, collect.Errorf(show.InvalidArgument, "%s (%s) is in the future", name, show.At(since.Unix()))
+		return time.Time{}, session.Errorf(show.InvalidArgument, "%s (%s) is in the future", name, show.At(since.Unix()))
 	}
 	return since, nil
 }

@@ -15,11 +15,14 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/overtime"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -43,7 +46,7 @@ type Tool struct {
 }
 
 // A Runner answers one call of a tool.
-type Runner func(ctx context.Context, env *collect.Env, raw json.RawMessage, view *column.View) (show.Tabler, error)
+type Runner func(ctx context.Context, env *session.Env, raw json.RawMessage, view *column.View) (show.Tabler, error)
 
 // Wrap returns a tool whose calls pass through around, which gets the tool's own runner.
 func Wrap(t Tool, around func(Runner) Runner) Tool {
@@ -89,16 +92,16 @@ func withoutNull(s *jsonschema.Schema) {
 
 // Call decodes the arguments and answers. An error is an *Error; a mistake of ours ends
 // only this call, and is told in the log.
-func (t Tool) Call(ctx context.Context, env *collect.Env, raw json.RawMessage) (r show.Tabler, err error) {
+func (t Tool) Call(ctx context.Context, env *session.Env, raw json.RawMessage) (r show.Tabler, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			slog.Error("panic in a call", "tool", t.Name, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-			r, err = nil, collect.Errorf(show.Internal, "unexpected error in pvelens").WithHint("see the log on standard error")
+			r, err = nil, session.Errorf(show.Internal, "unexpected error in pvelens").WithHint("see the log on standard error")
 		}
 	}()
 	r, err = t.run(ctx, env, raw, t.newView(raw))
 	if err != nil {
-		e := *collect.AsError(err)
+		e := *session.AsError(err)
 		show.Scrub(&e)
 		e.Message, e.Hint = show.Clip(e.Message, show.MaxError), show.Clip(e.Hint, show.MaxError)
 		return nil, &e
@@ -114,21 +117,21 @@ func (c Common) shared() Common { return c }
 // Define makes a tool of an input struct, a pointer to a report and the function between
 // them. The function gets an open session; Define closes the report.
 // What it needs to know first can be read by [With].
-func Define[In Input, R show.Tabler](name, title, description string, p Policy[In, R], run func(s *collect.Session, in In) (R, error)) Tool {
+func Define[In Input, R show.Tabler](name, title, description string, p Policy[In, R], run func(s *session.Session, in In) (R, error)) Tool {
 	t := Tool{
 		Name: name, Title: title, Description: description,
 		Params: params(reflect.TypeFor[In]()), Out: reflect.TypeFor[R]().Elem(),
 		size: p.forResults(), describesAccess: p.DescribesAccess, columns: p.Columns,
 	}
-	t.run = func(ctx context.Context, env *collect.Env, raw json.RawMessage, view *column.View) (show.Tabler, error) {
+	t.run = func(ctx context.Context, env *session.Env, raw json.RawMessage, view *column.View) (show.Tabler, error) {
 		var in In
 		if err := decode(labelled(env, t.Params), raw, &in); err != nil {
 			return nil, err
 		}
 		q := request{
 			args: any(&in).(Input), view: view, hasLimit: givesLimit(raw), limit: defaultRows,
-			run: func(s *collect.Session) (show.Tabler, error) {
-				collect.Declare(s, p.EarlyReads...)
+			run: func(s *session.Session) (show.Tabler, error) {
+				docker.Declare(s, p.EarlyReads...)
 				return run(s, in)
 			},
 		}
@@ -154,7 +157,7 @@ type request struct {
 	// args points to the arguments that run uses. paging is nil, or points into them.
 	args   Input
 	paging *Paged
-	run    func(*collect.Session) (show.Tabler, error)
+	run    func(*session.Session) (show.Tabler, error)
 
 	view  *column.View
 	limit int
@@ -162,7 +165,7 @@ type request struct {
 	hasLimit, isDeep, readsOnlyItsPage bool
 }
 
-func (t *Tool) answer(ctx context.Context, env *collect.Env, q request) (show.Tabler, error) {
+func (t *Tool) answer(ctx context.Context, env *session.Env, q request) (show.Tabler, error) {
 	var only []string
 	if l, ok := q.args.(listedInput); ok {
 		var err error
@@ -203,7 +206,7 @@ func (t *Tool) answer(ctx context.Context, env *collect.Env, q request) (show.Ta
 }
 
 // read runs the tool, and closes its report.
-func (q request) read(s *collect.Session, size sizePolicy) (show.Tabler, error) {
+func (q request) read(s *session.Session, size sizePolicy) (show.Tabler, error) {
 	r, err := q.run(s)
 	if err != nil {
 		return nil, s.WithExcluded(s.WithRefusals(locate.Explain(s, err)))
@@ -217,8 +220,8 @@ func (q request) read(s *collect.Session, size sizePolicy) (show.Tabler, error) 
 }
 
 // With reads something first, such as an inventory, and gives it to a tool's function.
-func With[In, First, R any](read func(*collect.Session) (First, error), run func(s *collect.Session, first First, in In) (R, error)) func(*collect.Session, In) (R, error) {
-	return func(s *collect.Session, in In) (r R, err error) {
+func With[In, First, R any](read func(*session.Session) (First, error), run func(s *session.Session, first First, in In) (R, error)) func(*session.Session, In) (R, error) {
+	return func(s *session.Session, in In) (r R, err error) {
 		first, err := read(s)
 		if err != nil {
 			return r, err
@@ -228,8 +231,8 @@ func With[In, First, R any](read func(*collect.Session) (First, error), run func
 }
 
 // Inventory reads the clusters' files for [With].
-func Inventory(need collect.Need) func(*collect.Session) (*collect.Inventory, error) {
-	return func(s *collect.Session) (*collect.Inventory, error) { return collect.ReadInventory(s, need) }
+func Inventory(need inventory.Need) func(*session.Session) (*inventory.Inventory, error) {
+	return func(s *session.Session) (*inventory.Inventory, error) { return collect.ReadInventory(s, need) }
 }
 
 // afterwards is how long an answer may be worked on when the call's time is over.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -65,7 +65,7 @@ func ToolCall(offered []Tool, argv []string) string {
 }
 
 // ToolCallOf returns the translation for a session's client, or nil if it uses commands.
-func ToolCallOf(s *collect.Session) func(argv []string) string {
+func ToolCallOf(s *session.Session) func(argv []string) string {
 	offered, _ := s.Ctx.Value(offeredKey{}).([]Tool)
 	if offered == nil {
 		return nil
@@ -80,10 +80,10 @@ func ToolCallOf(s *collect.Session) func(argv []string) string {
 
 // Suggestion names a pvelens command in a sentence, or the tool call that replaces it. A sentence is
 // masked and wrapped, so NAME stands for an operand that would need quotes in a shell.
-func Suggestion(s *collect.Session, argv ...string) string { return SuggestionWith(s, "", argv...) }
+func Suggestion(s *session.Session, argv ...string) string { return SuggestionWith(s, "", argv...) }
 
 // SuggestionWith is [Suggestion] with flags, which must not come from a user or a node.
-func SuggestionWith(s *collect.Session, flags string, argv ...string) string {
+func SuggestionWith(s *session.Session, flags string, argv ...string) string {
 	if translate := ToolCallOf(s); translate != nil {
 		if call := translate(slices.Concat(argv, strings.Fields(flags))); call != "" && !show.Altered(call) {
 			return call
@@ -93,7 +93,7 @@ func SuggestionWith(s *collect.Session, flags string, argv ...string) string {
 }
 
 // ObserveCommand suggests the command or call that watches for addresses in use.
-func ObserveCommand(s *collect.Session) string {
+func ObserveCommand(s *session.Session) string {
 	if translate := ToolCallOf(s); translate != nil {
 		if call := translate([]string{"addresses", "--observe"}); call != "" {
 			return call
@@ -103,6 +103,6 @@ func ObserveCommand(s *collect.Session) string {
 }
 
 // CommandLine is a command for the session's profile that can be pasted.
-func CommandLine(s *collect.Session, argv ...string) string {
+func CommandLine(s *session.Session, argv ...string) string {
 	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(ProfileFlags(s)...))
 }

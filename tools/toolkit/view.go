@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -39,7 +39,7 @@ func paramOfColumn(d column.Description) Param {
 // Select checks a selection, and returns the tool whose calls apply it.
 func (t Tool) Select(selection column.Selection) (Tool, error) {
 	if _, err := column.NewView(t.columns, selection); err != nil {
-		refusal := collect.Errorf(show.InvalidArgument, "%s", err)
+		refusal := session.Errorf(show.InvalidArgument, "%s", err)
 		if unknown, ok := errors.AsType[column.UnknownError](err); ok {
 			names := show.Each(t.Columns(), func(p Param) string { return p.Name })
 			refusal = refusal.WithHint("%s", show.Join(" ", show.DidYouMean(unknown.Name, names), "The columns are "+strings.Join(names, ", ")))
@@ -77,10 +77,10 @@ type viewedInput interface{ setView(*column.View) }
 func (c *Common) setView(view *column.View) { c.view = view }
 
 // noteUnknownRows tells a script what the screen says below its table.
-func noteUnknownRows(s *collect.Session, view *column.View) {
+func noteUnknownRows(s *session.Session, view *column.View) {
 	if view != nil && !view.IsScreen() {
 		for _, doubt := range view.Doubts() {
-			s.Note("", &collect.Error{Code: show.Unsupported, Message: doubt, Cause: show.CauseNotInspectable})
+			s.Note("", &session.Error{Code: show.Unsupported, Message: doubt, Cause: show.CauseNotInspectable})
 		}
 	}
 }

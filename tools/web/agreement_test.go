@@ -13,12 +13,12 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -75,7 +75,7 @@ func sightingsOf(page string, item topology.Item, machine string) (all []sightin
 	return all
 }
 
-func decoded[T any](t *testing.T, env *collect.Env, tool toolkit.Tool, arguments string) (value T) {
+func decoded[T any](t *testing.T, env *session.Env, tool toolkit.Tool, arguments string) (value T) {
 	t.Helper()
 	text, _ := json.Marshal(call(t, env, tool, arguments))
 	if err := json.Unmarshal(text, &value); err != nil {
@@ -114,14 +114,14 @@ func shownVerdict(d description.Description, needs []judge.Need) verdict {
 }
 
 // demoEnv answers probes as the demo does: the site of its broken service fails.
-func demoEnv(t *testing.T, sc fixtures.Scenario) *collect.Env {
+func demoEnv(t *testing.T, sc fixtures.Scenario) *session.Env {
 	sc.Probes = "192.168.1.31:443 zigbee.example.com 502\n192.168.1.27:8080 * refused\n* * 200\nlookup * 192.168.1.31\n"
 	return envOf(t, sc)
 }
 
 func TestOneThingHasOneStateAndOneSeverity(t *testing.T) {
 	t.Parallel()
-	for name, env := range map[string]*collect.Env{
+	for name, env := range map[string]*session.Env{
 		"demo": demoEnv(t, fixtures.HomelabOnline()), "a node offline": demoEnv(t, fixtures.Homelab()),
 		"usual": envOf(t, scenarios.Cluster(t, "usual-homelab")), "stacks": envOf(t, scenarios.Cluster(t, "stacks-in-all-states")),
 	} {
@@ -200,7 +200,7 @@ func checkOtherSections(t *testing.T, r *judge.Report, page string) {
 
 // checkWithWhy asks about each guest that status mentions. One in which why finds a fault has a colour, and
 // one of which it has nothing to tell has none.
-func checkWithWhy(t *testing.T, env *collect.Env, r *judge.Report, page string) {
+func checkWithWhy(t *testing.T, env *session.Env, r *judge.Report, page string) {
 	type answer struct {
 		Answer struct {
 			Kind     string
@@ -220,7 +220,7 @@ func checkWithWhy(t *testing.T, env *collect.Env, r *judge.Report, page string) 
 }
 
 // checkFigures compares counts and usage with the commands that list the same things.
-func checkFigures(t *testing.T, env *collect.Env, r *judge.Report, page string) {
+func checkFigures(t *testing.T, env *session.Env, r *judge.Report, page string) {
 	section := func(id string) string { return told(between(page, `<section id="`+id+`"`, "</section>")) }
 	type nodes struct{ Items []model.NodeUse }
 	for _, n := range decoded[nodes](t, env, harness.Tool("list_nodes"), `{}`).Items {

@@ -19,11 +19,11 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/watch"
 	"pvelens/tools/web"
@@ -33,7 +33,7 @@ import (
 // before the report of [home].
 type monitored struct {
 	t              testing.TB
-	backend        *collect.Backend
+	backend        *session.Backend
 	door           *web.Door
 	address, token string
 	stop           func()
@@ -48,7 +48,7 @@ type monitored struct {
 func newMonitored(t testing.TB, sites int) *monitored {
 	m := &monitored{t: t, results: make(chan *judge.Report, 1)}
 	m.clock.Store(time.Date(2026, 11, 28, 19, 15, 0, 0, time.UTC).Unix())
-	m.backend = &collect.Backend{Profile: &profiles.Profile{Name: "home"}, History: t.TempDir(), Now: func() time.Time { return time.Unix(m.clock.Load(), 0) }}
+	m.backend = &session.Backend{Profile: &profiles.Profile{Name: "home"}, History: t.TempDir(), Now: func() time.Time { return time.Unix(m.clock.Load(), 0) }}
 	var err error
 	if m.writer, err = sitelog.Open(m.backend.History, 10*time.Minute); err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func (m *monitored) serve() {
 	ready, ended := make(chan struct{}), make(chan error)
 	m.door = &web.Door{
 		Settings: settings, Reload: reloader(settings, &m.isRevoked), Ready: func() { close(ready) },
-		Timelines: watch.NewTimelines(&collect.Env{Open: func(string) (*collect.Backend, error) { return m.backend, nil }}),
+		Timelines: watch.NewTimelines(&session.Env{Open: func(string) (*session.Backend, error) { return m.backend, nil }}),
 		For:       func(ctx context.Context, _ string) context.Context { return ctx },
 		MCP:       func([]toolkit.Tool) http.Handler { return nil },
 		Look: func(ctx context.Context) (*judge.Report, error) {

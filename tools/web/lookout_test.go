@@ -7,25 +7,25 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 )
 
 func TestALiveMonitorSparesTheNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		backend := &collect.Backend{Profile: &profiles.Profile{Name: "lab"}, History: t.TempDir(), Now: time.Now}
+		backend := &session.Backend{Profile: &profiles.Profile{Name: "lab"}, History: t.TempDir(), Now: time.Now}
 		writer, err := sitelog.Open(backend.History, time.Minute)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer writer.Close()
 		scans := 0
-		d := &Door{caches: map[string]*lookout{}, Timelines: watch.NewTimelines(&collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }})}
+		d := &Door{caches: map[string]*lookout{}, Timelines: watch.NewTimelines(&session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }})}
 		d.scan = func(string) (*judge.Report, error) {
 			scans++
 			return &judge.Report{Status: judge.Status{Answer: show.Answer{CollectedAt: show.At(time.Now().Unix())}}}, nil

@@ -15,11 +15,11 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/overview"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -32,7 +32,7 @@ import (
 // A comparison has the page of a homelab, and asks that homelab for the reports.
 type comparison struct {
 	*testing.T
-	env    *collect.Env
+	env    *session.Env
 	report *judge.Report
 	page   string
 }

@@ -13,13 +13,13 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -35,14 +35,14 @@ func usualHomelab(t *testing.T) fixtures.Scenario {
 	return lab.Scenario(t)
 }
 
-func envOf(t *testing.T, sc fixtures.Scenario) *collect.Env {
+func envOf(t *testing.T, sc fixtures.Scenario) *session.Env {
 	env := harness.ScenarioEnv(t, sc)
 	_, p := collecttest.Behind(t, env)
 	p.PermittedNetworks = show.Each([]string{"10.0.0.0/8", "192.168.1.0/24"}, netip.MustParsePrefix)
 	return env
 }
 
-func call(t *testing.T, env *collect.Env, tool toolkit.Tool, arguments string) show.Tabler {
+func call(t *testing.T, env *session.Env, tool toolkit.Tool, arguments string) show.Tabler {
 	t.Helper()
 	result, err := tool.Call(t.Context(), env, []byte(arguments))
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"pvelens/tools/answer/evidence"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/recent"
 	"pvelens/tools/diagnosis"
@@ -23,7 +23,7 @@ import (
 )
 
 func service(name, vmid string) locate.Target {
-	m := &locate.Machine{Guest: &collect.Place{}}
+	m := &locate.Machine{Guest: &inventory.Place{}}
 	m.Subject, m.Who, m.State, m.Kind = "guest/"+vmid, "CT "+vmid, services.Running, services.LXC
 	return locate.Target{Machine: m, Services: []services.Service{{Name: name, Unit: name + ".service"}}}
 }

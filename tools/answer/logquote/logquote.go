@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/logread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -52,11 +53,11 @@ type visit struct {
 }
 
 // Collect reads each running machine on the path once. The quotes are ordered by relevance.
-func Collect(s *collect.Session, outcome trace.Outcome, probes logtext.Probes) (quotes []Quote, readings []Reading) {
+func Collect(s *session.Session, outcome trace.Outcome, probes logtext.Probes) (quotes []Quote, readings []Reading) {
 	if !probes.ProbedAt.IsZero() {
 		probes.ProbedAt = probes.ProbedAt.Add(s.Judged.Sub(s.Begun)) // a replay is judged at its own time
 	}
-	readings = collect.Each(visits(s, outcome), func(v visit) Reading { return v.read(s, outcome, probes) })
+	readings = concurrent.Each(visits(s, outcome), func(v visit) Reading { return v.read(s, outcome, probes) })
 	for _, r := range readings {
 		quotes = append(quotes, r.quotes...)
 	}
@@ -88,7 +89,7 @@ func (q Quote) rank() int {
 }
 
 // visits has the subject's machine and that of the break first.
-func visits(s *collect.Session, outcome trace.Outcome) (all []visit) {
+func visits(s *session.Session, outcome trace.Outcome) (all []visit) {
 	stops := slices.Clone(outcome.Stops)
 	isUrgent := func(stop trace.Stop) bool {
 		return stop.Relation == diagnosis.Itself || stop.Target.Machine == outcome.Broken.Machine
@@ -182,7 +183,7 @@ func runtimesOfStopped(t locate.Target) []services.Service {
 	})
 }
 
-func (v visit) read(s *collect.Session, outcome trace.Outcome, probes logtext.Probes) Reading {
+func (v visit) read(s *session.Session, outcome trace.Outcome, probes logtext.Probes) Reading {
 	m := v.machine
 	if err := logread.Allowed(s, m); err != nil {
 		return Reading{Machine: m, Who: m.Who, Refusal: err}

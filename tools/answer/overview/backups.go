@@ -3,13 +3,13 @@ package overview
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
 )
 
-func (b *builder) needBackups(guest *topology.Item, p *collect.Place, backup *model.GuestBackup) {
+func (b *builder) needBackups(guest *topology.Item, p *inventory.Place, backup *model.GuestBackup) {
 	d := topology.Dependency{Client: guest.ID, Role: topology.Backups}
 	for _, job := range backup.Promises {
 		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, p.Node, job.Storage), topology.Configured, "job "+show.ID(job.Job)
@@ -22,7 +22,7 @@ func (b *builder) needBackups(guest *topology.Item, p *collect.Place, backup *mo
 	}
 }
 
-func (b *builder) storageOf(p *collect.Place, location model.BackupCopy) topology.ID {
+func (b *builder) storageOf(p *inventory.Place, location model.BackupCopy) topology.ID {
 	return b.storageID(p.Cluster, cmp.Or(location.Node, p.Node), location.Storage)
 }
 
@@ -41,7 +41,7 @@ func hasSeveralBackupStorages(guests []model.GuestBackup) bool {
 }
 
 // backupLocations begins with that of the newest backup.
-func (b *builder) backupLocations(p *collect.Place, backup *model.GuestBackup) string {
+func (b *builder) backupLocations(p *inventory.Place, backup *model.GuestBackup) string {
 	var names []string
 	for _, location := range backup.Locations {
 		host := cmp.Or(location.Server, location.Node)

@@ -5,16 +5,17 @@ import (
 	"slices"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 type builder struct {
-	session *collect.Session
+	session *session.Session
 	scan    *scan.Result
 	hosts   []services.Host
 
@@ -34,11 +35,11 @@ type link struct {
 }
 
 // Build returns the model of a scan. hosts are the scan's, with their routes.
-func Build(s *collect.Session, result *scan.Result, hosts []services.Host, status *judge.Status) topology.Model {
+func Build(s *session.Session, result *scan.Result, hosts []services.Host, status *judge.Status) topology.Model {
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
 	model := b.model(status)
-	if !collect.AreProbesOn(s) {
+	if !probes.AreOn(s) {
 		model.WatchedSites = b.countUnprobedSites()
 	}
 	return model
@@ -52,7 +53,7 @@ func (b *builder) countUnprobedSites() int {
 }
 
 // newScanBuilder adds all that the scan itself has read.
-func newScanBuilder(s *collect.Session, result *scan.Result, hosts []services.Host) *builder {
+func newScanBuilder(s *session.Session, result *scan.Result, hosts []services.Host) *builder {
 	b := newBuilder(s, result, hosts)
 	for _, c := range result.Clusters {
 		b.describeNodes(c)
@@ -63,7 +64,7 @@ func newScanBuilder(s *collect.Session, result *scan.Result, hosts []services.Ho
 	return b
 }
 
-func newBuilder(s *collect.Session, result *scan.Result, hosts []services.Host) *builder {
+func newBuilder(s *session.Session, result *scan.Result, hosts []services.Host) *builder {
 	b := &builder{
 		session: s.ForCheck().Isolated(), scan: result, hosts: hosts,
 		byID: map[topology.ID]*topology.Item{}, services: map[topology.ID]*services.Service{}, linked: map[link]bool{}, routed: map[link]bool{},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/collect/sitecheck"
@@ -13,12 +12,13 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 const dnsPort, dhcpPort = 53, 67
 
-func (b *builder) addDependencies(reads Reads, backupServers []*collect.Entry) {
+func (b *builder) addDependencies(reads Reads, backupServers []*session.Entry) {
 	owners, visits := b.findOwners(), sitecheck.Visits(b.session, b.scan.Plan)
 	graph := show.Either(b.mayHaveDNSServer(), deps.Collect, deps.CollectWithoutResolvers)(b.session, b.scan.Inv, b.hosts)
 	b.needRedirectTargets(visits)

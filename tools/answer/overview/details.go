@@ -7,8 +7,9 @@ import (
 	"slices"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
@@ -16,6 +17,7 @@ import (
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,7 +25,7 @@ type details = map[topology.ID]*description.Details
 
 // BuildDetailed returns the model that descriptions are made from. The scan may be of a single machine,
 // so it leaves out the dependencies for which others would have to be read.
-func BuildDetailed(s *collect.Session, result *scan.Result, hosts []services.Host) description.Model {
+func BuildDetailed(s *session.Session, result *scan.Result, hosts []services.Host) description.Model {
 	b := newScanBuilder(s, result, hosts)
 	gaps := &judge.Status{NotInspected: result.Record.NotInspected(nil)}
 	all := b.details(gaps)
@@ -31,7 +33,7 @@ func BuildDetailed(s *collect.Session, result *scan.Result, hosts []services.Hos
 }
 
 // BuildForPage is [Build], with the details of each item in the same order.
-func BuildForPage(s *collect.Session, result *scan.Result, hosts []services.Host, status *judge.Status) (topology.Model, []*description.Details) {
+func BuildForPage(s *session.Session, result *scan.Result, hosts []services.Host, status *judge.Status) (topology.Model, []*description.Details) {
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
 	all := b.details(status)
@@ -173,7 +175,7 @@ func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 	}
 }
 
-func (b *builder) addGuestDetails(d *description.Details, p *collect.Place, listed guestaddresses.Listing, wasScanned bool) {
+func (b *builder) addGuestDetails(d *description.Details, p *inventory.Place, listed guestaddresses.Listing, wasScanned bool) {
 	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = show.Either(p.Template, "template", p.Status), p.GuestUse, p.HAState, p.Lock, p.Tags
 	if p.Config != nil {
 		d.GuestSetup, d.Snapshots = model.SetupOf(p.Config), len(model.SnapshotRows(*p.Config, b.session.Judged))
@@ -192,7 +194,7 @@ func (b *builder) addGuestDetails(d *description.Details, p *collect.Place, list
 	}
 	d.Addresses, d.AddressAgeS, d.AddressNote = listed.Addresses, listed.AgeS, listed.Note()
 	if node, err := p.In.At(p.Node); err == nil && wasScanned && p.Type == "qemu" && p.Status == model.Running {
-		if measured, _, _ := collect.ReadVMFilesystems(b.session, node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
+		if measured, _, _ := vm.ReadFilesystems(b.session, node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
 			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total
 		}
 	}

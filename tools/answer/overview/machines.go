@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -60,8 +61,8 @@ func (b *builder) describeNodes(c *scan.Cluster) {
 		if model.Offline(c.Of.State, n.Node) {
 			node.State = show.Either(model.Quorate(c.Of.State), topology.Down, topology.Unknown)
 		} else if entry, err := c.Of.At(n.Node); err == nil {
-			links, _ := collect.Hear(b.session, entry, "addresses", parse.Links) // a check has read it, or said why not
-			network, _ := collect.Hear(b.session, entry, "node-network", parse.ParseNodeNetwork)
+			links, _ := session.Hear(b.session, entry, "addresses", parse.Links) // a check has read it, or said why not
+			network, _ := session.Hear(b.session, entry, "node-network", parse.ParseNodeNetwork)
 			b.addNetworks(node, links, network.Routes)
 		}
 	}
@@ -120,7 +121,7 @@ func (b *builder) describeGuests(c *scan.Cluster) {
 }
 
 // addStrandedGuest puts a guest at the top level, because its node was renamed or removed.
-func (b *builder) addStrandedGuest(p *collect.Place) *topology.Item {
+func (b *builder) addStrandedGuest(p *inventory.Place) *topology.Item {
 	label := show.Guest(p.Type, p.VMID, p.Name)
 	return b.add(topology.Item{
 		ID: topology.ID(p.Subject()), Kind: topology.Kind(p.Type), Name: cmp.Or(p.Name, label), Label: label, Cluster: p.Cluster, VMID: p.VMID,

@@ -4,15 +4,16 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/collect/inspect"
 	"pvelens/tools/collect/sitecheck"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -22,7 +23,7 @@ func (b *builder) needNameServers(o *owners, graph deps.Graph, reads Reads) (ofV
 	offered := show.Only(b.items, func(item *topology.Item) bool { return listensOn(item, dnsPort) })
 	serviceIn := model.Index(offered, func(item **topology.Item) topology.ID { return b.machineOf((*item).ID) })
 	hasServer := offered != nil || slices.ContainsFunc(graph.Resolvers(), func(a netip.Addr) bool { return o.byAddress[a] != nil })
-	resolvers := collect.Each(b.hosts, func(h services.Host) []netip.Addr {
+	resolvers := concurrent.Each(b.hosts, func(h services.Host) []netip.Addr {
 		if hasServer && reads.Resolvers {
 			if read := show.Only(b.readResolvers(h), netip.Addr.IsGlobalUnicast); read != nil {
 				return read
@@ -77,7 +78,7 @@ func (b *builder) readResolvers(h services.Host) []netip.Addr {
 	case h.Kind == services.Node:
 		for _, c := range b.scan.Inv.Clusters {
 			if node, err := c.At(h.Node); err == nil && b.scan.Inv.Label(c) == h.Cluster {
-				logs, _ := collect.Hear(b.session, node, "node-logs", parse.ParseNodeLogs)
+				logs, _ := session.Hear(b.session, node, "node-logs", parse.ParseNodeLogs)
 				return logs.Nameservers
 			}
 		}

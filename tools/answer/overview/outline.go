@@ -2,12 +2,13 @@ package overview
 
 import (
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,7 +20,7 @@ type Reads struct {
 }
 
 // Outline is [Build] without a scan, and so without backups, sizes and problems.
-func Outline(s *collect.Session, inv *collect.Inventory, hosts []services.Host, reads Reads) topology.Graph {
+func Outline(s *session.Session, inv *inventory.Inventory, hosts []services.Host, reads Reads) topology.Graph {
 	b := newBuilder(s, &scan.Result{Inv: inv}, hosts)
 	for _, of := range inv.Clusters {
 		c := &scan.Cluster{Of: of}
@@ -32,7 +33,7 @@ func Outline(s *collect.Session, inv *collect.Inventory, hosts []services.Host, 
 			}
 		}
 		b.addStorages(c)
-		for _, p := range show.Only(inv.Places(of), func(p *collect.Place) bool { return p.Config != nil }) {
+		for _, p := range show.Only(inv.Places(of), func(p *inventory.Place) bool { return p.Config != nil }) {
 			b.needDisks(c, p)
 		}
 	}

@@ -5,14 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,7 +28,7 @@ type owners struct {
 	routers []services.Host
 }
 
-func (b *builder) guestOf(h services.Host) *collect.Place {
+func (b *builder) guestOf(h services.Host) *inventory.Place {
 	return sites.Guests(b.session, b.scan.Inv)[h.Subject]
 }
 
@@ -40,7 +42,7 @@ func (b *builder) settingsOf(h services.Host) *parse.GuestSettings {
 
 func (b *builder) findOwners() *owners {
 	o := &owners{builder: b, byAddress: map[netip.Addr][]topology.ID{}, macs: map[netip.Addr]string{}}
-	byMAC, nodes := map[string]topology.ID{}, []*collect.Entry{}
+	byMAC, nodes := map[string]topology.ID{}, []*session.Entry{}
 	for _, h := range b.hosts {
 		id, p, nics := topology.ID(h.Subject), b.guestOf(h), b.settingsOf(h).AllNICs()
 		o.give(id, h.Addresses...)
@@ -68,7 +70,7 @@ func (b *builder) findOwners() *owners {
 			o.byAddress[address] = []topology.ID{b.serviceOrMachine(c.Host.Subject, c.Unit)}
 		}
 	}
-	for _, n := range slices.Concat(collect.Each(nodes, b.neighboursOf)...) {
+	for _, n := range slices.Concat(concurrent.Each(nodes, b.neighboursOf)...) {
 		if o.macs[n.Addr] = n.MAC; o.byAddress[n.Addr] == nil {
 			o.give(byMAC[n.MAC], n.Addr)
 		}
@@ -86,8 +88,8 @@ func (b *builder) containersOnLAN() services.LANContainers {
 	return services.FindLANContainers(b.hosts, remembered)
 }
 
-func (b *builder) neighboursOf(node *collect.Entry) []parse.Neighbour {
-	table, _ := collect.Hear(b.session, node, "neighbours", parse.Neighbours) // without it, fewer owners are known
+func (b *builder) neighboursOf(node *session.Entry) []parse.Neighbour {
+	table, _ := session.Hear(b.session, node, "neighbours", parse.Neighbours) // without it, fewer owners are known
 	return show.Only(table, func(n parse.Neighbour) bool { return n.MAC != "" })
 }
 

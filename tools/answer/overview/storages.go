@@ -4,11 +4,13 @@ import (
 	"cmp"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -46,7 +48,7 @@ func (b *builder) storageID(cluster, node, name string) topology.ID {
 	return topology.ID(model.StorageSubject(cluster, node, name, false))
 }
 
-func (b *builder) needDisks(c *scan.Cluster, p *collect.Place) {
+func (b *builder) needDisks(c *scan.Cluster, p *inventory.Place) {
 	if c.Of.Cluster == nil {
 		return
 	}
@@ -63,10 +65,10 @@ func (b *builder) needDisks(c *scan.Cluster, p *collect.Place) {
 }
 
 // addBackupServers adds those that are no node or guest. It returns their names by the subjects of their storages.
-func (b *builder) addBackupServers(entries []*collect.Entry, graph deps.Graph) map[string]string {
+func (b *builder) addBackupServers(entries []*session.Entry, graph deps.Graph) map[string]string {
 	names := map[string]string{}
 	for _, entry := range entries {
-		server := collect.ReadBackupServer(b.session, b.scan.Inv, entry) // from the scan's commands
+		server := backupdata.ReadServer(b.session, b.scan.Inv, entry) // from the scan's commands
 		name, isItem := show.Clean(server.Name), server.Node != ""
 		for _, client := range show.Only(server.Clients, func(c model.DatastoreClient) bool { return c.Certain }) {
 			names[client.Subject] = name

@@ -5,9 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -34,9 +35,9 @@ func (v *view) find(text string) (matches []*topology.Item, _ error) {
 	show.Sort(matches, func(a, b *topology.Item) int { return rank(a) - rank(b) })
 	switch {
 	case len(matches) == 0:
-		return nil, collect.AsError(locate.UnknownName("known machine, storage, stack, service or site", text, names)).Seeking(locate.SoughtBy(text))
+		return nil, session.AsError(locate.UnknownName("known machine, storage, stack, service or site", text, names)).Seeking(locate.SoughtBy(text))
 	case len(matches) > 1 && rank(matches[0]) == rank(matches[1]):
-		return nil, collect.Ambiguous(text, show.Each(matches, v.choice)...)
+		return nil, inventory.Ambiguous(text, show.Each(matches, v.choice)...)
 	}
 	return matches, nil
 }

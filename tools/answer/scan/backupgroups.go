@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/pbsgroups"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -18,27 +20,27 @@ type serverGroups struct {
 	unread   bool
 }
 
-func judgeGroups(s *collect.Session, j judge.Judge, inv *collect.Inventory, e *collect.Entry, server model.BackupServer) (groups serverGroups) {
+func judgeGroups(s *session.Session, j judge.Judge, inv *inventory.Inventory, e *session.Entry, server model.BackupServer) (groups serverGroups) {
 	if server.NotRead != "" {
 		return groups
 	}
 	var (
-		logs    collect.Heard[[]pbsgroups.Log]
-		tasks   collect.Heard[[]parse.Task]
+		logs    session.Heard[[]pbsgroups.Log]
+		tasks   session.Heard[[]parse.Task]
 		history pbsgroups.History
 	)
-	collect.Together(
-		func() { logs = collect.Tell(s, e, "pbs-activity", pbsgroups.Parse) },
-		func() { tasks = collect.Tell(s, e, "pbs-tasks", parse.PBSTaskList) },
+	concurrent.Together(
+		func() { logs = session.Tell(s, e, "pbs-activity", pbsgroups.Parse) },
+		func() { tasks = session.Tell(s, e, "pbs-tasks", parse.PBSTaskList) },
 	)
 	if groups.unread = !logs.Ok || !tasks.Ok; !groups.unread {
 		history = pbsgroups.HistoryOf(logs.Value, tasks.Value, server.Jobs, server.Now)
 	}
-	groups.rows, groups.findings = j.BackupGroups(server, history, clustersOf(cmp.Or(inv, &collect.Inventory{}), server))
+	groups.rows, groups.findings = j.BackupGroups(server, history, clustersOf(cmp.Or(inv, &inventory.Inventory{}), server))
 	return groups
 }
 
-func clustersOf(inv *collect.Inventory, server model.BackupServer) pbsgroups.Clusters {
+func clustersOf(inv *inventory.Inventory, server model.BackupServer) pbsgroups.Clusters {
 	clusters := pbsgroups.Clusters{Storages: map[pbsgroups.ID]bool{}, Guests: map[string]bool{}, Unread: server.ClientsUnread}
 	for _, c := range inv.Clusters {
 		for _, g := range c.State.Guests {

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -55,22 +58,22 @@ func (r *Result) BackupServers() []judge.BackupServerHealth {
 	})
 }
 
-func judgeBackupServer(s *collect.Session, j judge.Judge, server model.BackupServer) judge.BackupServerHealth {
+func judgeBackupServer(s *session.Session, j judge.Judge, server model.BackupServer) judge.BackupServerHealth {
 	health := j.BackupServer(server)
 	for _, gap := range health.Gaps {
-		s.Tolerate(server.Name, (*collect.Error)(&gap))
+		s.Tolerate(server.Name, (*session.Error)(&gap))
 	}
 	return health
 }
 
 // BackupServer runs the datastore, job and host checks on one backup server. inv may be nil.
-func BackupServer(s *collect.Session, j judge.Judge, inv *collect.Inventory, e *collect.Entry) judge.BackupServerHealth {
+func BackupServer(s *session.Session, j judge.Judge, inv *inventory.Inventory, e *session.Entry) judge.BackupServerHealth {
 	health, _ := examineBackupServer(s, j, inv, e)
 	return health
 }
 
 // DiagnoseBackupServer is [BackupServer] as a diagnosis.
-func DiagnoseBackupServer(s *collect.Session, j judge.Judge, inv *collect.Inventory, e *collect.Entry) judge.Diagnosis {
+func DiagnoseBackupServer(s *session.Session, j judge.Judge, inv *inventory.Inventory, e *session.Entry) judge.Diagnosis {
 	health, r := examineBackupServer(s, j, inv, e)
 	r.findings = health.Findings
 	facts := r.finish().facts(s, model.HostSubject(e.Dest), model.HostName(e.Dest))
@@ -87,9 +90,9 @@ func DiagnoseBackupServer(s *collect.Session, j judge.Judge, inv *collect.Invent
 }
 
 // runWithoutNodes scans a profile of backup servers. One of them may be asleep, but not all.
-func runWithoutNodes(s *collect.Session, j judge.Judge, checks []registered, inv *collect.Inventory) (*Result, error) {
-	errs := collect.Each(s.BackupServers, func(e *collect.Entry) error {
-		_, err := collect.Hear(s, e, "pbs-version", parse.PBSVersion)
+func runWithoutNodes(s *session.Session, j judge.Judge, checks []registered, inv *inventory.Inventory) (*Result, error) {
+	errs := concurrent.Each(s.BackupServers, func(e *session.Entry) error {
+		_, err := session.Hear(s, e, "pbs-version", parse.PBSVersion)
 		return err
 	})
 	if len(show.Only(errs, isUnreachable)) == len(errs) {
@@ -100,10 +103,10 @@ func runWithoutNodes(s *collect.Session, j judge.Judge, checks []registered, inv
 	return result, nil
 }
 
-func examineBackupServer(s *collect.Session, j judge.Judge, inv *collect.Inventory, e *collect.Entry) (judge.BackupServerHealth, *runner) {
+func examineBackupServer(s *session.Session, j judge.Judge, inv *inventory.Inventory, e *session.Entry) (judge.BackupServerHealth, *runner) {
 	s = s.ForCheck()
-	server := collect.ReadBackupServer(s, inv, e)
-	r := newRunner(s, j, registry, &collect.Inventory{})
+	server := backupdata.ReadServer(s, inv, e)
+	r := newRunner(s, j, registry, &inventory.Inventory{})
 	if server.NotRead == "" {
 		t := r.hostTarget(e, server.Name, server.Subject())
 		if server.Node != "" {

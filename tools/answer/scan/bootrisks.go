@@ -1,14 +1,15 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 )
 
 // BootRisks checks whether one node might not come back after a reboot. Commands that
 // the profile excludes leave the caller's result complete.
-func BootRisks(s *collect.Session, j judge.Judge, inv *collect.Inventory, at collect.Site) []*judge.Finding {
+func BootRisks(s *session.Session, j judge.Judge, inv *inventory.Inventory, at inventory.Site) []*judge.Finding {
 	entry, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return nil

@@ -3,8 +3,10 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -23,8 +25,8 @@ func init() {
 func checkDuplicateAddresses(t *Target) []*judge.Finding {
 	facts := t.Cluster.Facts
 	facts.Guests = slices.Clone(facts.Guests)
-	facts.Nodes = collect.By(t.Cluster.Of.Nodes(), func(name string) (node model.AuditNode) {
-		collect.Together(
+	facts.Nodes = concurrent.By(t.Cluster.Of.Nodes(), func(name string) (node model.AuditNode) {
+		concurrent.Together(
 			func() { node.Links = judge.LinksSource.Get(t.On(name)) },
 			func() { node.Neighbours = judge.NeighboursSource.Get(t.On(name)) },
 		)
@@ -33,9 +35,9 @@ func checkDuplicateAddresses(t *Target) []*judge.Finding {
 	rememberAddresses(t, facts.Nodes)
 	if t.Deep {
 		// Each agent query starts Perl. Without an answer, the neighbour tables are used.
-		collect.Parallel(t.Cluster.Places, func(i int, p *collect.Place) {
+		concurrent.Parallel(t.Cluster.Places, func(i int, p *inventory.Place) {
 			if p.Type == "qemu" {
-				facts.Guests[i].Seen, _ = collect.ReadInterfaces(t.Session, p)
+				facts.Guests[i].Seen, _ = networks.ReadInterfaces(t.Session, p)
 			}
 		})
 	}

@@ -3,7 +3,7 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 )
@@ -23,7 +23,7 @@ func checkBackupGroups(t *Target) (findings []*judge.Finding) {
 		t.NotApplicable("the profile has no backup_servers")
 	}
 	servers := t.Result.backupServers
-	collect.Parallel(backupServers.Get(t), func(i int, server model.BackupServer) {
+	concurrent.Parallel(backupServers.Get(t), func(i int, server model.BackupServer) {
 		servers[i].groups = judgeGroups(s, t.Judge, inv, s.BackupServers[i], server)
 	})
 	for i := range servers {

@@ -3,7 +3,7 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestlook"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -75,6 +75,6 @@ func checkSnapshots(t *Target) []*judge.Finding {
 	if t.Files != nil {
 		storages = t.Files.Storages
 	}
-	_, findings := t.Judge.GuestSnapshots(t.Subject, t.Place.Guest, *t.Place.Config, collect.ReadSnapshots(t.Session, t.Place), storages)
+	_, findings := t.Judge.GuestSnapshots(t.Subject, t.Place.Guest, *t.Place.Config, guestlook.ReadSnapshots(t.Session, t.Place), storages)
 	return findings
 }

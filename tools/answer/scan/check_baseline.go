@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -27,7 +27,7 @@ func checkBaseline(t *Target) []*judge.Finding {
 	record, _ := known.For(host)
 	for _, gap := range t.surveyed.gaps {
 		if record.ExpectsAnything() {
-			t.Miss((*collect.Error)(&gap))
+			t.Miss((*session.Error)(&gap))
 		}
 	}
 	_, report := normal.Compare(record, host, t.Now)

@@ -3,8 +3,8 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/services"
@@ -27,7 +27,7 @@ func checkBlockedPorts(t *Target) (findings []*judge.Finding) {
 		return nil
 	}
 	host.Services = record.OnceReachable(host)
-	survey.Reach(t.Session, collect.LastInventory(t.Session), []services.Host{host})
+	survey.Reach(t.Session, inventory.Last(t.Session), []services.Host{host})
 	decided := host.Has(services.PortsPart) && host.Has(services.ContainersPart)
 	for _, s := range host.Services {
 		findings = append(findings, judge.BlockedPorts(&t.Target, s))

@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/ceph"
 	"pvelens/tools/judge"
 )
 
@@ -15,7 +15,7 @@ func init() {
 }
 
 func checkCeph(t *Target) []*judge.Finding {
-	node, health := collect.ReadCephWithOSDs(t.Session, t.Cluster.Of)
+	node, health := ceph.ReadHealthWithOSDs(t.Session, t.Cluster.Of)
 	switch {
 	case health.Ok:
 		findings := judge.FindingsOf([]judge.StorageComponent{t.Judge.Ceph(t.View.Name, node, *health.Value)})

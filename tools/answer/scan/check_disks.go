@@ -5,9 +5,12 @@ import (
 	"slices"
 	"sync"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 )
 
 func init() {
@@ -53,7 +56,7 @@ var (
 )
 
 func checkStorages(t *Target) []*judge.Finding {
-	if err := t.Cluster.Of.Unread(collect.NeedCluster); err != nil || t.Files == nil {
+	if err := t.Cluster.Of.Unread(inventory.NeedCluster); err != nil || t.Files == nil {
 		t.Miss(err)
 		return nil
 	}
@@ -79,13 +82,13 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 	return func(t *Target) []*judge.Finding {
 		view := judge.StorageView{Now: t.Now}
 		if t.Cluster == nil {
-			view.Sites = map[string]model.StorageSite{t.Node: collect.ReadHostStorage(t.Session, t.Entry, kinds...)}
+			view.Sites = map[string]model.StorageSite{t.Node: storages.ReadHost(t.Session, t.Entry, kinds...)}
 		} else {
-			view = judge.StorageView(collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, kinds...))
+			view = judge.StorageView(storages.Read(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, kinds...))
 		}
 		rows := t.Judge.StorageComponents(view)
 		if slices.ContainsFunc(rows, judge.StorageComponent.BlamesDisk) { // a healthy host is not asked
-			serials := collect.ReadDiskSerials(t.Session.Isolated(), t.Entry)
+			serials := nodestatus.ReadDiskSerials(t.Session.Isolated(), t.Entry)
 			for i := range rows {
 				rows[i].AddSerials(serials)
 			}
@@ -102,7 +105,7 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 				t.Settle(row.Subject(), false, slices.Concat(smartCodes, poolDetailCodes)...)
 			}
 			if row.LacksSMART() {
-				t.Miss(collect.NotInspectable(row.Subject(), "disk "+row.Name+" provides no SMART status, so its health is unknown"))
+				t.Miss(session.NotInspectable(row.Subject(), "disk "+row.Name+" provides no SMART status, so its health is unknown"))
 			}
 		}
 		if t.Cluster != nil {

@@ -1,7 +1,8 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 )
 
@@ -20,7 +21,7 @@ func checkDockerStorage(t *Target) []*judge.Finding {
 		t.NotApplicable("the driver is read only in LXC containers")
 		return nil
 	}
-	root, err := collect.ReadDockerRoot(t.Session, t.Entry, t.Place.VMID)
+	root, err := lxc.ReadDockerRoot(t.Session, t.Entry, t.Place.VMID)
 	t.Miss(err)
 	if err == nil && root.PID == "" {
 		t.NotApplicable("no Docker container is running")
@@ -28,9 +29,9 @@ func checkDockerStorage(t *Target) []*judge.Finding {
 	if root.VFSDevice == "" {
 		return nil
 	}
-	place := collect.NewDockerPlace(t.Place)
+	place := docker.NewDockerPlace(t.Place)
 	place.Entry = t.Entry
 	measured, err := measureContainer(t)
 	t.Miss(err)
-	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, collect.ReadGuestMounts(t.Session, place), measured)}
+	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, docker.ReadGuestMounts(t.Session, place), measured)}
 }

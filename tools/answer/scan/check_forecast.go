@@ -1,9 +1,12 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/usagehistory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -18,17 +21,17 @@ func init() {
 }
 
 func checkStorageGrowth(t *Target) (findings []*judge.Finding) {
-	trends := collect.By(t.Cluster.Of.Nodes(), func(node string) map[string]model.StorageTrend {
-		trends, err := collect.ReadStorageTrends(t.Session, collect.Site{Cluster: t.Cluster.Of, Node: node})
+	trends := concurrent.By(t.Cluster.Of.Nodes(), func(node string) map[string]model.StorageTrend {
+		trends, err := usagehistory.ReadStorageTrends(t.Session, inventory.Site{Cluster: t.Cluster.Of, Node: node})
 		t.Session.Miss(node, err)
 		return trends
 	})
-	t.Miss(t.Cluster.Of.Unread(collect.NeedCluster))
+	t.Miss(t.Cluster.Of.Unread(inventory.NeedCluster))
 	forecasts := 0
 	for _, r := range model.DistinctStorages(judge.StorageRows(storageSpace.Peek(t), false, false)) {
 		trend := trends[r.Node][r.Config.ID]
 		if trend.Err != nil && r.State == model.StorageActive {
-			t.Session.Miss(r.Node, collect.Wrapf(collect.Unread("storage-history", trend.Err), "storage %s", show.ID(r.Storage)).
+			t.Session.Miss(r.Node, session.Wrapf(session.Unread("storage-history", trend.Err), "storage %s", show.ID(r.Storage)).
 				WithHint("check the storage's file under /var/lib/rrdcached/db; once it is moved away, Proxmox VE starts a new one"))
 		}
 		if !trend.Used.Known || r.State != model.StorageActive {

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 var unresponsiveCodes = []string{"GUEST_AGENT_SILENT", "GUEST_FROZEN"}
@@ -56,9 +58,9 @@ func lastDay(t *Target, code string) []parse.HistoryPoint {
 func checkGuestResponsive(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	if guest.Row.Type == "lxc" {
-		_, err := collect.ReadContainerMounts(t.Session, t.Entry, guest.Row.VMID) // read together with the freezer state
+		_, err := lxc.ReadMounts(t.Session, t.Entry, guest.Row.VMID) // read together with the freezer state
 		t.Miss(err)
-		if !collect.IsFrozen(t.Session, t.Entry, guest.Row.VMID) {
+		if !lxc.IsFrozen(t.Session, t.Entry, guest.Row.VMID) {
 			return nil
 		}
 		guest.Tasks = judge.TasksSource.Get(t).Tasks
@@ -68,7 +70,7 @@ func checkGuestResponsive(t *Target) []*judge.Finding {
 		return unlessTaskExplains(t, guest, t.Judge.FrozenContainer(guest))
 	}
 	var err error
-	guest.Agent, guest.AgentState, err = collect.ReadVMFilesystems(t.Session, t.Entry, t.Place)
+	guest.Agent, guest.AgentState, err = vm.ReadFilesystems(t.Session, t.Entry, t.Place)
 	if guest.Config.Current.AgentEnabled() {
 		t.Miss(err)
 	}
@@ -88,7 +90,7 @@ func checkGuestResponsive(t *Target) []*judge.Finding {
 // wasUnresponsive reports whether the last stored scan found the guest frozen or its agent silent.
 func wasUnresponsive(t *Target) bool {
 	type key struct{}
-	last, _ := collect.Once(t.Session, key{}, func() (*history.Look, error) { return history.Folder(t.Session.History).Last(), nil })
+	last, _ := session.Once(t.Session, key{}, func() (*history.Look, error) { return history.Folder(t.Session.History).Last(), nil })
 	place := history.Place(t.Place.In.Name, t.Subject)
 	return last != nil && slices.ContainsFunc(last.Findings, func(f history.Finding) bool {
 		return slices.Contains(unresponsiveCodes, f.Code) && last.Place(f.Subject) == place
@@ -100,7 +102,7 @@ func wasUnresponsive(t *Target) bool {
 func askAgent(t *Target) parse.Trouble {
 	s := t.Session.Isolated()
 	s.Whole = false
-	_, state, _ := collect.ReadVMFilesystems(s, t.Entry, t.Place) // they have already been read
+	_, state, _ := vm.ReadFilesystems(s, t.Entry, t.Place) // they have already been read
 	if state == parse.OtherTrouble {
 		t.Settle(t.Subject, false, unresponsiveCodes...)
 	}

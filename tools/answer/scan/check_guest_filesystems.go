@@ -1,9 +1,11 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -27,7 +29,7 @@ func init() {
 }
 
 func checkGuestInodes(t *Target) []*judge.Finding {
-	inodes, err := collect.ReadInodes(t.Session, t.Entry, t.Place)
+	inodes, err := guestos.ReadInodes(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	if err == nil && inodes == nil {
 		t.NotApplicable("the guest has no ext4 or XFS filesystem, or no df")
@@ -43,13 +45,13 @@ func checkGuestFilesystems(t *Target) []*judge.Finding {
 	case t.Entry == nil: // pvestatd's figure for a container's root is still available
 		err = t.unreachable
 	case guest.Row.Type == "qemu":
-		guest.Agent, _, err = collect.ReadVMFilesystems(t.Session, t.Entry, t.Place)
+		guest.Agent, _, err = vm.ReadFilesystems(t.Session, t.Entry, t.Place)
 	default:
 		measured, err = measureContainer(t)
 	}
 	t.Miss(err)
 	if guest.Agent != nil && len(guest.Agent.Unmeasured) > 0 {
-		limit := collect.NotInspectable(t.Subject, "the usage of "+show.Few(show.IDs(guest.Agent.Unmeasured))+" could not be measured")
+		limit := session.NotInspectable(t.Subject, "the usage of "+show.Few(show.IDs(guest.Agent.Unmeasured))+" could not be measured")
 		limit.Command = "qemu-df" // an alert that was raised without it can still resolve
 		t.Miss(limit)
 	}

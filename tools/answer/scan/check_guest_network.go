@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 )
 
@@ -36,8 +36,8 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 		t.Settle(t.Subject, false, containerNetworkCodes...)
 		return nil
 	}
-	namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
-	if err := collect.ErrorFor(t.Guest.Row.VMID, err); err != nil {
+	namespaces, err := lxc.ReadNetworks(t.Session, t.Entry)
+	if err := lxc.ErrorFor(t.Guest.Row.VMID, err); err != nil {
 		t.Miss(err)
 		return nil
 	}
@@ -51,8 +51,8 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 	if !t.Deep && !judge.DNSInDoubt(&t.Target, own) {
 		return findings
 	}
-	resolvers, err := collect.ReadResolvers(t.Session, t.Entry)
-	t.Miss(collect.ErrorFor(t.Guest.Row.VMID, err))
+	resolvers, err := lxc.ReadResolvers(t.Session, t.Entry)
+	t.Miss(lxc.ErrorFor(t.Guest.Row.VMID, err))
 	return append(findings, judge.ContainerDNS(&t.Target, own, resolvers[t.Guest.Row.VMID]))
 }
 
@@ -65,12 +65,12 @@ func checkGuestFirewall(t *Target) []*judge.Finding {
 		return nil
 	}
 	if t.Guest.Row.Type == "lxc" && !hasJustStarted(t) {
-		namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
-		t.Miss(collect.ErrorFor(vmid, err))
+		namespaces, err := lxc.ReadNetworks(t.Session, t.Entry)
+		t.Miss(lxc.ErrorFor(vmid, err))
 		facts.Network = namespaces[vmid]
 		if facts.Rules == 0 {
-			listeners, err := collect.ReadListeners(t.Session, t.Entry)
-			t.Miss(collect.ErrorFor(vmid, err))
+			listeners, err := lxc.ReadListeners(t.Session, t.Entry)
+			t.Miss(lxc.ErrorFor(vmid, err))
 			facts.Listeners = listeners[vmid]
 		}
 	}

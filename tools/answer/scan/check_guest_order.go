@@ -5,7 +5,9 @@ import (
 	"path"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestlook"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -43,7 +45,7 @@ func checkNASStartOrder(t *Target) []*judge.Finding {
 		if server.Row.VMID == client.Row.VMID || unused || server.Managed() {
 			continue
 		}
-		place := &collect.Place{Guest: server.Row, In: t.Cluster.Of, Config: server.Config}
+		place := &inventory.Place{Guest: server.Row, In: t.Cluster.Of, Config: server.Config}
 		addresses := knownAddresses.Peek(new(t.forGuest(place)))
 		served := func(use shareUse) bool { return slices.Contains(addresses, use.server) }
 		mustAsk := len(addresses) == 0 && place.Type == "qemu" && hasUnknownServer(t, uses)
@@ -128,7 +130,7 @@ func hasUnknownServer(t *Target, uses []shareUse) bool {
 
 // knownAddresses are a guest's addresses from its configuration and the neighbour table.
 var knownAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(t *Target) []netip.Addr {
-	addresses := collect.ReadNeighbourAddresses(t.Session, t.Place)
+	addresses := guestlook.ReadNeighbourAddresses(t.Session, t.Place)
 	settings := t.Place.Config.Current
 	for _, nic := range settings.NICsAndIPConfigs() {
 		addresses = append(addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
@@ -138,7 +140,7 @@ var knownAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(
 
 // agentAddresses are the addresses that a VM's guest agent reports, if it responds.
 var agentAddresses = &Fact[[]netip.Addr]{Scope: judge.ScopeGuest, Collect: func(t *Target) []netip.Addr {
-	interfaces, _ := collect.ReadInterfaces(t.Session, t.Place)
+	interfaces, _ := networks.ReadInterfaces(t.Session, t.Place)
 	var addresses []netip.Addr
 	for _, i := range interfaces {
 		addresses = append(addresses, show.Each(i.Addresses, netip.Prefix.Addr)...)

@@ -3,9 +3,12 @@ package scan
 import (
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -37,7 +40,7 @@ func checkGuestSystem(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	system := guestSystem.Get(t)
 	if system.OS.ID == "" {
-		release, err := collect.ReadLinkedOSRelease(t.Session, t.Entry, t.Place)
+		release, err := lxc.ReadLinkedOSRelease(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 		system.OS = release
 	}
@@ -59,7 +62,7 @@ func checkGuestServices(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 		return nil
 	}
-	units, err := collect.ReadUnits(t.Session, t.Entry, t.Place)
+	units, err := guestos.ReadUnits(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	if err == nil && units == nil {
 		t.NotApplicable("the guest does not use systemd")
@@ -89,7 +92,7 @@ func runningOpenRCServices(t *Target) (running map[string]bool, ok bool) {
 		byVMID, ok := openRCProcessesSource.Read(t)
 		return byVMID[t.Place.VMID], ok
 	}
-	snapshot, err := collect.ReadVMProcesses(t.Session, t.Entry, t.Place)
+	snapshot, err := vm.ReadProcesses(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	running = map[string]bool{}
 	for _, process := range snapshot.Processes {
@@ -113,7 +116,7 @@ func serviceMayHaveFailed(t *Target, links parse.UnitLinks) bool {
 
 // ranOutOfMemoryThisWeek reads the kernel log that checkGuestKernel needs anyway.
 func ranOutOfMemoryThisWeek(t *Target) bool {
-	journal, err := collect.ReadVMKernelLog(t.Session, t.Entry, t.Place) // that check reports a failure
+	journal, err := guestos.ReadVMKernelLog(t.Session, t.Entry, t.Place) // that check reports a failure
 	return journal.HasOOMKill() || timedOut(err)
 }
 
@@ -126,9 +129,9 @@ func checkGuestKernel(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 		return nil
 	}
-	journal, err := collect.ReadVMKernelLog(t.Session, t.Entry, t.Place)
+	journal, err := guestos.ReadVMKernelLog(t.Session, t.Entry, t.Place)
 	t.Miss(err)
-	if collect.CauseOf(err) == show.CauseNotInspectable {
+	if session.CauseOf(err) == show.CauseNotInspectable {
 		return []*judge.Finding{judge.UndatedOOMKills(&t.Target, vmOverview(t).OOMKills)}
 	}
 	return judge.GuestKernelErrors(&t.Target, journal)

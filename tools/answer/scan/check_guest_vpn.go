@@ -1,7 +1,8 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -24,7 +25,7 @@ func checkGuestVPN(t *Target) []*judge.Finding {
 		t.LeftToDeepScan()
 	case signal != judge.NoVPNRoute:
 		var err error
-		rules, err = collect.ReadRouteRules(t.Session, t.Entry, t.Place)
+		rules, err = guestos.ReadRouteRules(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 	}
 	return judge.GuestVPNRoutes(&t.Target, network, rules)
@@ -34,14 +35,14 @@ func checkGuestVPN(t *Target) []*judge.Finding {
 func guestNetwork(t *Target) parse.NetworkNamespace {
 	switch {
 	case t.Place.Type == "qemu" && t.Deep:
-		network, err := collect.ReadVMNetwork(t.Session, t.Entry, t.Place)
+		network, err := guestos.ReadVMNetwork(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 		return network
 	case t.Place.Type == "qemu":
 		t.LeftToDeepScan()
 	case judge.ConnectedContainer(*t.Guest):
-		namespaces, err := collect.ReadContainerNetworks(t.Session, t.Entry)
-		t.Miss(collect.ErrorFor(t.Place.VMID, err))
+		namespaces, err := lxc.ReadNetworks(t.Session, t.Entry)
+		t.Miss(lxc.ErrorFor(t.Place.VMID, err))
 		return namespaces[t.Place.VMID]
 	default:
 		t.NotApplicable("the container has no connected network device")

@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -75,7 +76,7 @@ func checkGuestState(t *Target) []*judge.Finding {
 
 // vnetNames lists the SDN VNets. They only explain a missing bridge, so a failure is no gap.
 func vnetNames(t *Target) []string {
-	sdn := collect.Told(t.Session, t.Cluster.Of.Server, "sdn", parse.ParseSDN, t.Session.Note).Value
+	sdn := session.Told(t.Session, t.Cluster.Of.Server, "sdn", parse.ParseSDN, t.Session.Note).Value
 	if sdn == nil {
 		return nil
 	}
@@ -85,7 +86,7 @@ func vnetNames(t *Target) []string {
 func checkContainers(t *Target) []*judge.Finding {
 	var files judge.GuestFiles
 	if t.Place != nil {
-		files.Mounts = collect.ReadScannedGuestMounts(t.Session, t.Docker)
+		files.Mounts = docker.ReadScannedGuestMounts(t.Session, t.Docker)
 		files.Judge(backupReport.Peek(t), t.Place.Guest)
 	}
 	findings := t.Judge.ContainerFindings([]model.RuntimeAnswer{*t.Runtime}, nil, files)
@@ -98,8 +99,8 @@ func checkContainers(t *Target) []*judge.Finding {
 				return previewed
 			}
 		}
-		logged, err := collect.ReadLogErrors(t.Session, t.Docker, ids)
-		if collect.CauseOf(err) == show.CauseNotInspectable && !t.readsLogs {
+		logged, err := docker.ReadLogErrors(t.Session, t.Docker, ids)
+		if session.CauseOf(err) == show.CauseNotInspectable && !t.readsLogs {
 			t.Miss(err)
 		}
 		noteSpoiled(t, err, "the search of its containers' logs for the reason of a failure")

@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 )
 
@@ -25,8 +25,8 @@ func checkLeases(t *Target) []*judge.Finding {
 		t.NotApplicable("no network device is expected to have a DHCP lease")
 		return nil
 	}
-	networks, err := collect.ReadContainerNetworks(t.Session, t.Entry)
-	if err := collect.ErrorFor(guest.VMID, err); err != nil {
+	networks, err := lxc.ReadNetworks(t.Session, t.Entry)
+	if err := lxc.ErrorFor(guest.VMID, err); err != nil {
 		t.Miss(err)
 		return nil
 	}

@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -20,7 +20,7 @@ func checkMTU(t *Target) []*judge.Finding {
 		t.NotApplicable("the node is not in a cluster")
 		return nil
 	}
-	links := collect.By(t.Cluster.Of.Nodes(), func(node string) []parse.Link {
+	links := concurrent.By(t.Cluster.Of.Nodes(), func(node string) []parse.Link {
 		return judge.LinksSource.Get(t.On(node))
 	})
 	return t.Judge.MixedMTUs(t.Subject, links)

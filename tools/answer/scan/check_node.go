@@ -3,8 +3,11 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/clusterhealth"
+	"pvelens/tools/collect/nodestatus"
 	"pvelens/tools/collect/pvesettings"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -55,14 +58,14 @@ func init() {
 }
 
 func checkClusterHealth(t *Target) []*judge.Finding {
-	health, findings := t.Judge.ClusterHealthOf(collect.ReadClusterHealth(t.Session, t.Result.Inv, t.Cluster.Of), false)
+	health, findings := t.Judge.ClusterHealthOf(clusterhealth.Read(t.Session, t.Result.Inv, t.Cluster.Of), false)
 	t.Cluster.Health = health
 	if health.HA != nil && model.ValueOr(health.Quorate, false) {
 		for _, n := range health.Nodes { // the HA manager also speaks for nodes that are offline
 			t.Settle(model.Subject(t.View.Name, "node", n.Node), true, "HA_FENCE", "HA_NODE_MAINTENANCE")
 		}
 	}
-	collect.Parallel(show.Only(findings, judge.IsHAError), func(_ int, f *judge.Finding) { explainHAError(*t, f) })
+	concurrent.Parallel(show.Only(findings, judge.IsHAError), func(_ int, f *judge.Finding) { explainHAError(*t, f) })
 	return findings
 }
 
@@ -75,7 +78,7 @@ func explainHAError(t Target, f *judge.Finding) {
 	t.Session = t.Session.Isolated()
 	node := t.On(guest.Row.Node)
 	since := t.Now.Add(-model.RecentTasks)
-	tasks := collect.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, guest.Row.Node, since)
+	tasks := nodestatus.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, guest.Row.Node, since)
 	if tasks.NotRead == "" {
 		judge.ExplainHAError(&node.Target, f, guest, model.TaskRows(tasks, since))
 	}
@@ -83,16 +86,16 @@ func explainHAError(t Target, f *judge.Finding) {
 
 // nodePools is the state of a node's ZFS pools and RAID arrays, which the check of disks reads anyway.
 var nodePools = &Fact[model.StorageSite]{Scope: judge.ScopeNode, Collect: func(t *Target) model.StorageSite {
-	view := collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, model.ComponentZPool)
+	view := storages.Read(t.Session, t.Result.Inv, t.Cluster.Of, t.Site().Wants, model.ComponentZPool)
 	return view.Sites[t.Node]
 }}
 
 func checkCapacity(t *Target) []*judge.Finding {
-	capacity := judge.NodeCapacity(collect.ReadNode(t.Session, t.Result.Inv, t.Site()), t.Judge)
+	capacity := judge.NodeCapacity(nodestatus.Read(t.Session, t.Result.Inv, t.Site()), t.Judge)
 	t.Cluster.Node(t.Node).Capacity = capacity
 	findings := show.Each(capacity.Findings, show.Ptr)
 	if slices.ContainsFunc(findings, judge.WaitsForIO) {
-		guests := collect.Each(judge.IOSuspects(&t.Target), func(g model.Guest) judge.GuestIO { return judge.ReadGuestIO(&t.Target, g) })
+		guests := concurrent.Each(judge.IOSuspects(&t.Target), func(g model.Guest) judge.GuestIO { return judge.ReadGuestIO(&t.Target, g) })
 		judge.ExplainIOWait(&t.Target, findings, guests, nodePools.Peek(t))
 	}
 	return judge.ExplainFullRoot(&t.Target, findings)
@@ -112,13 +115,13 @@ func checkBackupServerUpdates(t *Target) []*judge.Finding {
 		t.NotApplicable("the backup server is updated as a node")
 		return nil
 	}
-	_, findings := t.Judge.NodeUpdatesOf(collect.ReadBackupServerUpdates(t.Session, t.Entry))
+	_, findings := t.Judge.NodeUpdatesOf(nodestatus.ReadBackupServerUpdates(t.Session, t.Entry))
 	return findings
 }
 
 func checkTasks(t *Target) []*judge.Finding {
 	since := t.Now.Add(-model.RecentTasks)
-	tasks := collect.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, t.Node, since)
+	tasks := nodestatus.ReadTaskFacts(t.Session, t.Result.Inv, t.Cluster.Of, t.Node, since)
 	rows := model.TaskRows(tasks, since)
 	findings := t.Judge.TaskFindings(rows)
 	judge.ExplainLateBridges(&t.Target, findings, rows)

@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 )
 
@@ -16,14 +16,14 @@ func init() {
 
 func checkStatusAge(t *Target) []*judge.Finding {
 	c := t.Cluster.Of
-	age, stale := collect.SampleAge(t.Session, c, t.Node)
+	age, stale := inventory.SampleAge(t.Session, c, t.Node)
 	_, sampled := c.State.RRD.Nodes[t.Node]
 	// An unknown format or an unreadable clock is no evidence against pvestatd.
 	missing := !sampled && len(c.State.RRD.UnknownFamilies) == 0
 	if stale || missing {
 		return []*judge.Finding{t.Judge.StaleStatus(t.Subject, age)}
 	}
-	if err := collect.CheckReporting(t.Session, c, t.Node); err != nil {
+	if err := inventory.CheckReporting(t.Session, c, t.Node); err != nil {
 		t.Miss(err)
 	}
 	return nil

@@ -3,7 +3,10 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/clusterhealth"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -35,9 +38,9 @@ func checkReplication(t *Target) []*judge.Finding {
 		t.NotApplicable("there are no replication jobs")
 		return nil
 	}
-	facts.Nodes = collect.By(t.Cluster.Of.Nodes(), func(name string) (node model.AuditNode) {
-		if e, _ := collect.EntryOf(t.Session, t.Cluster.Of, name); e != nil {
-			node.Replication = collect.ReadReplication(t.Session, t.Cluster.Of, e)
+	facts.Nodes = concurrent.By(t.Cluster.Of.Nodes(), func(name string) (node model.AuditNode) {
+		if e, _ := inventory.EntryOf(t.Session, t.Cluster.Of, name); e != nil {
+			node.Replication = clusterhealth.ReadReplication(t.Session, t.Cluster.Of, e)
 		}
 		if slices.ContainsFunc(node.Replication, replicationFails) {
 			node.ReplicationErrors, _ = replicationErrorsSource.Try(t.On(name)) // only adds the reason
@@ -50,7 +53,7 @@ func checkReplication(t *Target) []*judge.Finding {
 func checkCertificates(t *Target) []*judge.Finding {
 	facts := t.Cluster.Facts
 	facts.Nodes = map[string]model.AuditNode{t.Node: {
-		Certs: collect.ReadCertificates(t.Session, t.Entry).Value,
+		Certs: nodestatus.ReadCertificates(t.Session, t.Entry).Value,
 		Tasks: judge.TasksSource.Get(t).Tasks,
 	}}
 	return t.Judge.AuditCertificates(facts)

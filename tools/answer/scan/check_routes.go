@@ -3,13 +3,15 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -38,10 +40,10 @@ func checkRoutes(t *Target) []*judge.Finding {
 	guests := upstreamGuests(quiet, proxy)
 	var linked []services.Host
 	if len(judge.StaleRoutes(&t.Target, proxy, guests))+len(proxy.GoneRoutes) > 0 { // unless another machine has taken over
-		all := survey.All(quiet, collect.LastInventory(quiet), survey.Runtimes(quiet, collect.LastInventory(quiet)))
+		all := survey.All(quiet, inventory.Last(quiet), survey.Runtimes(quiet, inventory.Last(quiet)))
 		others := show.Only(all, func(h services.Host) bool { return h.Subject != proxy.Subject })
 		remembered, _ := baseline.Known(quiet)
-		linked = sites.Survey(quiet, collect.LastInventory(quiet), slices.Insert(others, 0, proxy), remembered)
+		linked = sites.Survey(quiet, inventory.Last(quiet), slices.Insert(others, 0, proxy), remembered)
 		proxy = linked[0]
 	}
 	t.listed = judge.RouteSigns(proxy)
@@ -53,7 +55,7 @@ func checkRoutes(t *Target) []*judge.Finding {
 }
 
 // upstreamGuests surveys the guests to which routes used to lead, by commands that a scan sends anyway.
-func upstreamGuests(s *collect.Session, proxy services.Host) []services.Host {
+func upstreamGuests(s *session.Session, proxy services.Host) []services.Host {
 	subjects := map[string]bool{}
 	for _, r := range proxy.Routes {
 		for _, u := range r.Upstreams {
@@ -62,11 +64,11 @@ func upstreamGuests(s *collect.Session, proxy services.Host) []services.Host {
 			}
 		}
 	}
-	var places []*collect.Place
+	var places []*inventory.Place
 	for subject := range subjects {
-		if p := sites.Guests(s, collect.LastInventory(s))[subject]; p != nil {
+		if p := sites.Guests(s, inventory.Last(s))[subject]; p != nil {
 			places = append(places, p)
 		}
 	}
-	return append(collect.Each(places, func(p *collect.Place) services.Host { return survey.Guest(s, p, nil) }), proxy)
+	return append(concurrent.Each(places, func(p *inventory.Place) services.Host { return survey.Guest(s, p, nil) }), proxy)
 }

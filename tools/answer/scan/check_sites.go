@@ -6,11 +6,12 @@ import (
 	"net/http"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -25,7 +26,7 @@ func init() {
 }
 
 func checkSites(t *Target) (findings []*judge.Finding) {
-	if !collect.AreProbesOn(t.Session) {
+	if !probes.AreOn(t.Session) {
 		t.NotApplicable("probing is off")
 		return nil
 	}
@@ -42,7 +43,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 		markDegraded(t.Session, result, plan)
 		uptime.LinkRedirects(sites)
 		if err := cmp.Or(plan.ExcuseSlowness(result.Work.Slows), plan.NoteStanding(sites, result.Findings)); err != nil {
-			t.Session.Note("", collect.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
+			t.Session.Note("", session.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 		}
 		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Excuse: result.Work.On})
 		markTolerated(t, sites, judge.Findings(findings...))

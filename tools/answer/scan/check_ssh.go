@@ -3,9 +3,11 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,7 +23,7 @@ func init() {
 func checkSSH(t *Target) []*judge.Finding {
 	inv := t.Result.Inv
 	findings := silentGuests(t)
-	answering := collect.NodesWithoutClusterFS(t.Session)
+	answering := inventory.NodesWithoutClusterFS(t.Session)
 	explained := offlineMembersExplainUnplaced(t)
 	for _, e := range inv.Unplaced {
 		if _, answers := answering[e]; answers || explained {
@@ -30,7 +32,7 @@ func checkSSH(t *Target) []*judge.Finding {
 			findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Name()))
 		}
 	}
-	silent := show.Only(collect.DockerHosts(t.Session), func(e *collect.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
+	silent := show.Only(inventory.DockerHosts(t.Session), func(e *session.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
 	for _, e := range append(silent, silentBackupServers(t)...) {
 		findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Dest))
 	}
@@ -38,10 +40,10 @@ func checkSSH(t *Target) []*judge.Finding {
 		for _, node := range c.Nodes() {
 			subject := model.Subject(inv.Label(c), "node", node)
 			switch _, err := c.At(node); {
-			case collect.CauseOf(err) == show.CauseNodeOffline:
+			case session.CauseOf(err) == show.CauseNodeOffline:
 				t.Settle(subject, false, "NODE_SILENT")
 			case isUnusable(err):
-				failure := show.Problem(*collect.AsError(err))
+				failure := show.Problem(*session.AsError(err))
 				findings = append(findings, t.Judge.SilentMember(subject, failure.Message).AfterSSHError(failure))
 			}
 		}
@@ -50,14 +52,14 @@ func checkSSH(t *Target) []*judge.Finding {
 }
 
 // silentBackupServers returns the backup servers that are up but cannot be queried.
-func silentBackupServers(t *Target) []*collect.Entry {
+func silentBackupServers(t *Target) []*session.Entry {
 	quiet := t.Session.Isolated() // the backup-servers check records what could not be read
-	var silent []*collect.Entry
+	var silent []*session.Entry
 	for _, e := range quiet.BackupServers {
-		if !isUnreachable(sshFailure(quiet, e)) && collect.CheckBackupServerLogin(quiet, e) == nil {
+		if !isUnreachable(sshFailure(quiet, e)) && backupdata.CheckServerLogin(quiet, e) == nil {
 			continue
 		}
-		server := collect.ReadBackupServer(quiet, t.Result.Inv, e)
+		server := backupdata.ReadServer(quiet, t.Result.Inv, e)
 		switch {
 		case server.Node != "": // reported as a node
 		case server.Offline:
@@ -83,18 +85,18 @@ func offlineMembersExplainUnplaced(t *Target) bool {
 			unmatched++
 		}
 	}
-	return unmatched == len(inv.Unplaced) && !slices.ContainsFunc(inv.Unplaced, func(e *collect.Entry) bool {
+	return unmatched == len(inv.Unplaced) && !slices.ContainsFunc(inv.Unplaced, func(e *session.Entry) bool {
 		knownToBeAnother := e.Node() != ""
-		return knownToBeAnother || !collect.IsDown(t.Session, e)
+		return knownToBeAnother || !inventory.IsDown(t.Session, e)
 	})
 }
 
 // isUnusable reports whether a host failed to run even the first command, for a reason that is
 // not reported elsewhere.
 func isUnusable(err error) bool {
-	if err == nil || collect.AsError(err).Code == show.Cancelled {
+	if err == nil || session.AsError(err).Code == show.Cancelled {
 		return false
 	}
-	cause := collect.CauseOf(err)
+	cause := session.CauseOf(err)
 	return !cause.IsLimit() && cause != show.CauseNotInProfile && cause != show.CauseClusterFSDown
 }

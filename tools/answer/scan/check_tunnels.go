@@ -3,8 +3,8 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
@@ -45,10 +45,10 @@ func checkTunnels(t *Target) []*judge.Finding {
 		return nil
 	}
 	quiet := t.Session.Isolated() // the other hosts' own checks report what cannot be read
-	all := survey.All(quiet, collect.LastInventory(quiet), survey.Runtimes(quiet, collect.LastInventory(quiet)))
+	all := survey.All(quiet, inventory.Last(quiet), survey.Runtimes(quiet, inventory.Last(quiet)))
 	others := show.Only(all, func(h services.Host) bool { return h.Subject != host.Subject })
 	remembered, _ := baseline.Known(quiet)
-	return judge.DownTunnels(&t.Target, sites.Survey(quiet, collect.LastInventory(quiet), append(others, host), remembered))
+	return judge.DownTunnels(&t.Target, sites.Survey(quiet, inventory.Last(quiet), append(others, host), remembered))
 }
 
 func withoutTunnel(h services.Host) string {

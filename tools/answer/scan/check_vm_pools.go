@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -27,7 +27,7 @@ func checkVMPools(t *Target) []*judge.Finding {
 	var states parse.PoolStates
 	if hasPools(t) {
 		var err error
-		states, err = collect.ReadVMPoolStates(t.Session, t.Entry, t.Place)
+		states, err = vm.ReadPoolStates(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 	} else {
 		t.NotApplicable("no pool or array was seen")
@@ -46,11 +46,11 @@ func hasPools(t *Target) bool {
 	if slices.ContainsFunc(mounts, func(m parse.SystemMount) bool { return m.Type == "zfs" || m.Type == "btrfs" }) {
 		return true
 	}
-	processes, err := collect.ReadVMProcesses(t.Session, t.Entry, t.Place)
+	processes, err := vm.ReadProcesses(t.Session, t.Entry, t.Place)
 	if err == nil && processes.HasPoolThread {
 		return true
 	}
 	// An array without redundancy has no thread.
-	measured, _, _ := collect.ReadVMFilesystems(t.Session.Isolated(), t.Entry, t.Place)
+	measured, _, _ := vm.ReadFilesystems(t.Session.Isolated(), t.Entry, t.Place)
 	return measured != nil && slices.ContainsFunc(measured.Filesystems, func(f parse.AgentFilesystem) bool { return strings.HasPrefix(f.Device, "md") })
 }

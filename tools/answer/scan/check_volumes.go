@@ -4,10 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -49,7 +52,7 @@ func checkThinVolumes(t *Target) []*judge.Finding {
 
 // checkVolumeGroupNames leaves a failure of lvs to the check of thin pools.
 func checkVolumeGroupNames(t *Target) []*judge.Finding {
-	volumes, complete := collect.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
+	volumes, complete := storages.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
 	if !complete {
 		t.NotApplicable("no volume groups were listed")
 		t.Settle(t.Subject, false, "LVM_DUPLICATE_GROUP")
@@ -71,7 +74,7 @@ func checkVolumes(t *Target) []*judge.Finding {
 		t.Session.Incomplete()
 		return nil
 	}
-	collect.Together(
+	concurrent.Together(
 		func() { facts.Volumes = listVolumes(t) },
 		func() { facts.Users = volumeUsers.Get(t) },
 		func() { facts.Nodes = tasksByNode(t) },
@@ -84,7 +87,7 @@ func checkVolumes(t *Target) []*judge.Finding {
 		}
 	}
 	for _, empty := range facts.Hollow() {
-		t.Session.Miss(empty.Node, collect.Errorf(show.Internal,
+		t.Session.Miss(empty.Node, session.Errorf(show.Internal,
 			"storage %s lists no disks although a guest runs from it, so it was not checked for missing or orphaned disks", show.ID(empty.Storage.ID)))
 	}
 	return t.Judge.AuditVolumes(facts)
@@ -94,18 +97,18 @@ func checkVolumes(t *Target) []*judge.Finding {
 func listVolumes(t *Target) []model.VolumeSource {
 	s := t.Session
 	c := t.Cluster.Of
-	storages := show.Only(t.Files.Storages, func(st parse.StorageConfig) bool { return !st.Disabled && model.HoldsDisks(st) })
-	show.Sort(storages, func(a, b parse.StorageConfig) int { return strings.Compare(a.ID, b.ID) })
-	return slices.Concat(collect.Each(storages, func(st parse.StorageConfig) (volumes []model.VolumeSource) {
-		for _, listed := range collect.ListContent(s, c, st, nil) {
+	withDisks := show.Only(t.Files.Storages, func(st parse.StorageConfig) bool { return !st.Disabled && model.HoldsDisks(st) })
+	show.Sort(withDisks, func(a, b parse.StorageConfig) int { return strings.Compare(a.ID, b.ID) })
+	return slices.Concat(concurrent.Each(withDisks, func(st parse.StorageConfig) (volumes []model.VolumeSource) {
+		for _, listed := range storages.ListContent(s, c, st, nil) {
 			switch {
 			case listed.Content != nil:
-				place := collect.LocateStorage(s, c, st, listed.Node)
+				place := inventory.LocateStorage(s, c, st, listed.Node)
 				volumes = append(volumes, model.VolumeSource{Storage: st, Node: listed.Node, Place: place, Content: *listed.Content})
 			case listed.Problem.Cause == show.CauseNotInspectable: // too slow, and without a disk of the subject
-				s.Miss(listed.Node, (*collect.Error)(&listed.Problem).About(model.StorageSubject(t.Cluster.Facts.Name, listed.Node, show.Clean(st.ID), listed.Shared)))
+				s.Miss(listed.Node, (*session.Error)(&listed.Problem).About(model.StorageSubject(t.Cluster.Facts.Name, listed.Node, show.Clean(st.ID), listed.Shared)))
 			case !model.Offline(c.State, listed.Node):
-				s.Miss(listed.Node, collect.Wrapf((*collect.Error)(&listed.Problem), "the disks on storage %s were not listed", show.ID(st.ID)))
+				s.Miss(listed.Node, session.Wrapf((*session.Error)(&listed.Problem), "the disks on storage %s were not listed", show.ID(st.ID)))
 			}
 		}
 		return volumes
@@ -113,16 +116,16 @@ func listVolumes(t *Target) []model.VolumeSource {
 }
 
 // volumeUsersOf collects the volumes that the configurations of all clusters refer to.
-func volumeUsersOf(s *collect.Session, inv *collect.Inventory) *model.VolumeUsers {
-	users := &model.VolumeUsers{Silent: show.Each(inv.Unplaced, (*collect.Entry).Name)}
+func volumeUsersOf(s *session.Session, inv *inventory.Inventory) *model.VolumeUsers {
+	users := &model.VolumeUsers{Silent: show.Each(inv.Unplaced, (*session.Entry).Name)}
 	for _, c := range inv.Clusters {
-		if !c.Has(collect.NeedConfigs) || len(c.Configs) < len(c.State.Guests) {
+		if !c.Has(inventory.NeedConfigs) || len(c.Configs) < len(c.State.Guests) {
 			users.Silent = append(users.Silent, "cluster "+c.Name)
 		}
 		users.Add(model.ClusterUse{
 			Name: c.Name, Guests: c.State.Guests, Configs: c.Configs, Files: c.Cluster, Pools: c.Pools,
-			Mounts: collect.By(c.Nodes(), func(node string) []parse.Mount { return collect.ReadMounts(s, c, node) }),
-			Place:  func(st parse.StorageConfig, node string) model.Place { return collect.LocateStorage(s, c, st, node) },
+			Mounts: concurrent.By(c.Nodes(), func(node string) []parse.Mount { return inventory.ReadMounts(s, c, node) }),
+			Place:  func(st parse.StorageConfig, node string) model.Place { return inventory.LocateStorage(s, c, st, node) },
 		})
 	}
 	return users

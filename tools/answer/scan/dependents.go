@@ -5,7 +5,6 @@ import (
 	"strings"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/diagnosis"
@@ -14,6 +13,7 @@ import (
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -80,7 +80,7 @@ func (r *runner) nameDependents() {
 	}
 }
 
-func serversOf(session *collect.Session, hosts []services.Host) map[string]*server {
+func serversOf(session *session.Session, hosts []services.Host) map[string]*server {
 	remembered, _ := baseline.Known(session)
 	servers := map[string]*server{}
 	for i, h := range hosts {

@@ -1,10 +1,17 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // Data that several checks share.
@@ -12,7 +19,7 @@ import (
 var backupReport = &Fact[judge.BackupReport]{
 	Scope: judge.ScopeCluster,
 	Collect: func(t *Target) judge.BackupReport {
-		return t.Judge.Backups(collect.ReadBackups(t.Session, t.Result.Inv, t.Cluster.Of, true))
+		return t.Judge.Backups(backupdata.Read(t.Session, t.Result.Inv, t.Cluster.Of, true))
 	},
 }
 
@@ -20,7 +27,7 @@ var backupReport = &Fact[judge.BackupReport]{
 var backupServers = &Fact[[]model.BackupServer]{
 	Scope: judge.ScopeProfile,
 	Collect: func(t *Target) []model.BackupServer {
-		return collect.Each(t.Session.BackupServers, func(e *collect.Entry) model.BackupServer { return collect.ReadBackupServer(t.Session, t.Result.Inv, e) })
+		return concurrent.Each(t.Session.BackupServers, func(e *session.Entry) model.BackupServer { return backupdata.ReadServer(t.Session, t.Result.Inv, e) })
 	},
 }
 
@@ -28,12 +35,12 @@ var backupServers = &Fact[[]model.BackupServer]{
 var storageSpace = &Fact[judge.StorageView]{
 	Scope: judge.ScopeCluster,
 	Collect: func(t *Target) judge.StorageView {
-		return judge.StorageView(collect.ReadStorages(t.Session, t.Result.Inv, t.Cluster.Of, collect.Site{}.Wants, model.ComponentSpace))
+		return judge.StorageView(storages.Read(t.Session, t.Result.Inv, t.Cluster.Of, inventory.Site{}.Wants, model.ComponentSpace))
 	},
 }
 
 func tasksByNode(t *Target) map[string]model.AuditNode {
-	return collect.By(t.Cluster.Of.Nodes(), func(node string) model.AuditNode {
+	return concurrent.By(t.Cluster.Of.Nodes(), func(node string) model.AuditNode {
 		return model.AuditNode{Tasks: judge.TasksSource.Get(t.On(node)).Tasks}
 	})
 }
@@ -46,7 +53,7 @@ var guestSystem = &Fact[parse.GuestSystem]{Scope: judge.ScopeGuest, Collect: fun
 		t.LeftToDeepScan()
 		return parse.GuestSystem{}
 	}
-	system, err := collect.ReadSystem(t.Session, t.Entry, t.Place)
+	system, err := guestos.ReadSystem(t.Session, t.Entry, t.Place)
 	t.Miss(err)
 	return system
 }}
@@ -56,7 +63,7 @@ func vmOverview(t *Target) parse.VMOverview {
 	if t.Place.Type != "qemu" {
 		return parse.VMOverview{}
 	}
-	return collect.ReadVMOverview(t.Session, t.Entry, t.Place)
+	return vm.ReadOverview(t.Session, t.Entry, t.Place)
 }
 
 // unitLinks has only the state of OpenRC for a VM.
@@ -64,7 +71,7 @@ func unitLinks(t *Target) parse.UnitLinks {
 	if t.Place.Type != "lxc" {
 		return parse.UnitLinks{OpenRC: vmOverview(t).OpenRC}
 	}
-	links, err := collect.ReadUnitLinks(t.Session, t.Entry, t.Place.VMID)
+	links, err := lxc.ReadUnitLinks(t.Session, t.Entry, t.Place.VMID)
 	t.Miss(err)
 	return links
 }

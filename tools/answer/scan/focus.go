@@ -4,36 +4,40 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Focus is the guest or node that a diagnosis is about.
 type Focus struct {
-	collect.Site
-	Guest *collect.Place // nil for the node itself
+	inventory.Site
+	Guest *inventory.Place // nil for the node itself
 	// Docker is set instead of the other fields for a Docker host.
-	Docker *collect.Entry
+	Docker *session.Entry
 	// Logs lets the checks read a guest's journal, if that is allowed, instead of searching it.
 	Logs bool
 }
 
 // Examine runs the checks that can concern one guest or node, including its deep checks.
 // inv must have been read with [Needs]. Only gaps that concern the focus reach the session.
-func Examine(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Focus) judge.DiagnosisFacts {
+func Examine(s *session.Session, j judge.Judge, inv *inventory.Inventory, focus Focus) judge.DiagnosisFacts {
 	view := s.Isolated()
 	if focus.Guest != nil {
-		view = collect.FocusedOn(s, focus.Guest)
+		view = storages.FocusedOn(s, focus.Guest)
 	}
 	r := newRunner(view, j, registry, inv)
 	r.base.readsLogs, r.base.focused = focus.Logs, true
 	r.base.focusedGuest = focus.Guest
 	if focus.Docker != nil {
-		host := r.runtimeTarget(collect.NewDockerHost(focus.Docker))
+		host := r.runtimeTarget(docker.NewDockerHost(focus.Docker))
 		r.checkContainersOf(host)
 		r.checkOneHost(host)
 		return r.finish().facts(s, host.Subject, host.Node)
@@ -49,7 +53,7 @@ func Examine(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Fo
 	} else {
 		subject = focus.Guest.Subject()
 		parts = append(parts,
-			func() { r.checkGuests(deep, []*collect.Place{focus.Guest}) },
+			func() { r.checkGuests(deep, []*inventory.Place{focus.Guest}) },
 			func() { r.checkContainersOf(deep.forGuest(focus.Guest)) },
 		)
 		// A guest's configuration can be left under a node that no longer exists.
@@ -57,7 +61,7 @@ func Examine(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Fo
 			parts = append(parts, func() { r.runAll(r.inScope(judge.ScopeNode), node) })
 		}
 	}
-	collect.Together(parts...)
+	concurrent.Together(parts...)
 	if c.Node(focus.Node) != nil {
 		r.checkOneHost(node)
 	}
@@ -72,7 +76,7 @@ func Examine(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Fo
 
 // ExamineNodes runs the checks of a cluster and of some of its nodes that can report a code with one of
 // the prefixes. It enters no guest. Only gaps that concern those nodes reach the session.
-func ExamineNodes(s *collect.Session, j judge.Judge, inv *collect.Inventory, cluster *collect.Cluster, nodes []string, prefixes ...string) *Result {
+func ExamineNodes(s *session.Session, j judge.Judge, inv *inventory.Inventory, cluster *inventory.Cluster, nodes []string, prefixes ...string) *Result {
 	isWanted := func(code string) bool {
 		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(code, prefix) })
 	}
@@ -82,17 +86,17 @@ func ExamineNodes(s *collect.Session, j judge.Judge, inv *collect.Inventory, clu
 	for _, node := range nodes {
 		parts = append(parts, func() { r.runAll(r.inScope(judge.ScopeNode), r.nodeTarget(c, node)) })
 	}
-	collect.Limited(partWorkers, parts, func(_ int, part func()) { part() })
+	concurrent.Limited(partWorkers, parts, func(_ int, part func()) { part() })
 	result := r.finish()
 	for _, node := range nodes {
-		collect.MissOfflineNodes(s, cluster, node)
+		inventory.MissOfflineNodes(s, cluster, node)
 		result.reportGaps(s, c.Facts.Subject("node", node), node)
 	}
 	return result
 }
 
 // storagesOf returns the subjects of the storages, pools and volume groups that hold a guest's disks.
-func storagesOf(p *collect.Place) (subjects []string) {
+func storagesOf(p *inventory.Place) (subjects []string) {
 	if p == nil || p.Config == nil || p.In.Cluster == nil {
 		return nil
 	}
@@ -112,7 +116,7 @@ func storagesOf(p *collect.Place) (subjects []string) {
 func (r *runner) checkOneHost(t Target) { r.result.Hosts = append(r.result.Hosts, r.checkHost(t)) }
 
 func (r *runner) checkContainersOf(guest Target) {
-	for _, place := range collect.ScannedDockerPlaces(guest.Session, r.result.Inv) {
+	for _, place := range docker.ScannedPlaces(guest.Session, r.result.Inv) {
 		if place.Place.Subject("") == guest.Subject {
 			r.checkRuntimes(guest, queryRuntimes(guest.fork().Session, place))
 		}
@@ -121,13 +125,13 @@ func (r *runner) checkContainersOf(guest Target) {
 
 // DiagnoseWithoutClusterFS diagnoses a node that answers over SSH but has no /etc/pve, and so is
 // in no inventory. ok is false if name is not such a node.
-func DiagnoseWithoutClusterFS(s *collect.Session, j judge.Judge, name string) (d judge.Diagnosis, ok bool) {
-	for e, site := range collect.NodesWithoutClusterFS(s) {
+func DiagnoseWithoutClusterFS(s *session.Session, j judge.Judge, name string) (d judge.Diagnosis, ok bool) {
+	for e, site := range inventory.NodesWithoutClusterFS(s) {
 		onlyNode := name == "" && len(s.Nodes) == 1
 		if site.Cluster == nil && (onlyNode || e.IsNamed(name)) {
-			r := newRunner(s.Isolated(), j, registry, &collect.Inventory{})
+			r := newRunner(s.Isolated(), j, registry, &inventory.Inventory{})
 			r.checkNodesWithoutClusterFS()
-			s.Miss(e.Name(), collect.ClusterFSDown())
+			s.Miss(e.Name(), session.ClusterFSDown())
 			return judge.Diagnose(r.finish().facts(s, model.HostSubject(e.Dest), model.HostName(e.Dest))), true
 		}
 	}
@@ -135,15 +139,15 @@ func DiagnoseWithoutClusterFS(s *collect.Session, j judge.Judge, name string) (d
 }
 
 // reportGaps passes on what could not be read about a subject, and returns its part of the record.
-func (r *Result) reportGaps(s *collect.Session, subject, node string) judge.ScanRecord {
+func (r *Result) reportGaps(s *session.Session, subject, node string) judge.ScanRecord {
 	record := r.Record.Only(subject, node)
 	for _, gap := range record.Failures() {
-		s.Miss("", (*collect.Error)(&gap))
+		s.Miss("", (*session.Error)(&gap))
 	}
 	return record
 }
 
-func (r *Result) facts(s *collect.Session, subject, node string) judge.DiagnosisFacts {
+func (r *Result) facts(s *session.Session, subject, node string) judge.DiagnosisFacts {
 	record := r.reportGaps(s, subject, node)
 	return judge.DiagnosisFacts{
 		Subject:     subject,

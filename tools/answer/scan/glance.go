@@ -4,23 +4,27 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Glance runs the routine checks that can report on one machine. Unlike [Examine], it leaves out the deep
 // checks, and those of a guest's node. The result's only host is that machine, and only gaps that concern
 // it reach the session.
-func Glance(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Focus) *Result {
-	r := newRunner(collect.FocusedOn(s, focus.Guest), j, show.Only(registry, focus.isReportedOnBy), inv)
+func Glance(s *session.Session, j judge.Judge, inv *inventory.Inventory, focus Focus) *Result {
+	r := newRunner(storages.FocusedOn(s, focus.Guest), j, show.Only(registry, focus.isReportedOnBy), inv)
 	r.base.focused, r.base.focusedGuest = true, focus.Guest
 	var machine Target
 	parts := []func(){func() { r.checkContainersOf(machine) }}
 	if focus.Docker != nil {
-		machine = r.runtimeTarget(collect.NewDockerHost(focus.Docker))
+		machine = r.runtimeTarget(docker.NewDockerHost(focus.Docker))
 	} else {
 		c := r.result.Clusters[slices.Index(inv.Clusters, focus.Cluster)]
 		node := r.nodeTarget(c, focus.Node)
@@ -30,10 +34,10 @@ func Glance(s *collect.Session, j judge.Judge, inv *collect.Inventory, focus Foc
 		}
 		if machine = node; focus.Guest != nil {
 			machine = node.forGuest(focus.Guest)
-			parts = append(parts, func() { r.checkGuests(node, []*collect.Place{focus.Guest}) })
+			parts = append(parts, func() { r.checkGuests(node, []*inventory.Place{focus.Guest}) })
 		}
 	}
-	collect.Together(parts...)
+	concurrent.Together(parts...)
 	r.checkOneHost(machine)
 	result := r.finish()
 	result.Record = result.reportGaps(s, machine.Subject, machine.Node)

@@ -3,9 +3,10 @@ package scan
 import (
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -14,7 +15,7 @@ type guestJournal struct{ target *Target }
 
 func (g guestJournal) Failures() []parse.UnitFailure {
 	t := g.target
-	failures, err := collect.ReadUnitFailures(t.Session, t.Entry, t.Place)
+	failures, err := guestos.ReadUnitFailures(t.Session, t.Entry, t.Place)
 	if timedOut(err) { // a crash loop would go unnoticed
 		t.Miss(err)
 	}
@@ -30,7 +31,7 @@ func (g guestJournal) Errors(since, until int64) []parse.LoggedError {
 			return logged
 		}
 	}
-	logged, err := collect.ReadJournalErrors(t.Session, t.Entry, t.Place, since, until)
+	logged, err := guestos.ReadJournalErrors(t.Session, t.Entry, t.Place, since, until)
 	if timedOut(err) {
 		t.NotInspected("the search of its journal for the reason of a failure timed out")
 	}
@@ -40,9 +41,9 @@ func (g guestJournal) Errors(since, until int64) []parse.LoggedError {
 
 // noteSpoiled names a search that only adds detail, if its reply was cut off or unreadable.
 func noteSpoiled(t *Target, err error, search string) {
-	if err != nil && collect.AsError(err).Code == show.Internal {
+	if err != nil && session.AsError(err).Code == show.Internal {
 		t.NotInspected(search + " gave no usable reply")
 	}
 }
 
-func timedOut(err error) bool { return err != nil && collect.AsError(err).Code == show.Timeout }
+func timedOut(err error) bool { return err != nil && session.AsError(err).Code == show.Timeout }

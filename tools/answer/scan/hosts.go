@@ -3,16 +3,20 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/overtime"
 	"pvelens/tools/collect/portusers"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -35,7 +39,7 @@ func (r *runner) prefetchHosts(node Target) {
 // readsAllRoutes reports whether a whole scan will need them, for the baseline or to probe the sites.
 func (r *runner) readsAllRoutes() bool {
 	s := r.base.Session
-	return len(r.inScope(judge.ScopeHost)) > 0 && (baseline.Kept(s) || collect.AreProbesOn(s))
+	return len(r.inScope(judge.ScopeHost)) > 0 && (baseline.Kept(s) || probes.AreOn(s))
 }
 
 // checkAllHosts also adds the hosts to the baseline.
@@ -47,7 +51,7 @@ func (r *runner) checkAllHosts() {
 	s.Ctx = overtime.ForRoutes(s)
 	var targets []func() Target // built on demand to save memory
 	for _, c := range r.result.Clusters {
-		guests := map[string][]*collect.Place{}
+		guests := map[string][]*inventory.Place{}
 		for _, p := range r.guestsOf(c) {
 			if !p.Template {
 				guests[p.Node] = append(guests[p.Node], p)
@@ -61,11 +65,11 @@ func (r *runner) checkAllHosts() {
 			}
 		}
 	}
-	for _, e := range collect.DockerHosts(s) {
+	for _, e := range inventory.DockerHosts(s) {
 		targets = append(targets, func() Target { return r.hostTarget(e, model.HostName(e.Dest), model.Where{Host: e.Dest}.Subject("")) })
 	}
 	r.result.Hosts = make([]services.Host, len(targets))
-	collect.Limited(partWorkers, targets, func(i int, target func() Target) {
+	concurrent.Limited(partWorkers, targets, func(i int, target func() Target) {
 		t := target()
 		t.Session = s
 		r.result.Hosts[i] = r.checkHost(t)
@@ -112,11 +116,11 @@ func (r *runner) checkHost(target Target) services.Host {
 	return host
 }
 
-func (r *runner) survey(t Target, s *collect.Session) services.Host {
+func (r *runner) survey(t Target, s *session.Session) services.Host {
 	r.mu.Lock()
 	queried := r.runtimes[t.Subject]
 	r.mu.Unlock()
-	runtimes := collect.Answers(queried.runtimes)
+	runtimes := docker.Answers(queried.runtimes)
 	if queried.by != nil {
 		s.InheritReads(queried.by)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -12,7 +13,7 @@ import (
 // UnmatchedIgnores returns the profile's ignore entries whose tag or subject matches nothing that
 // could be seen. It runs a scan only if the inventory cannot decide, as for a disk or a stack.
 // It records no problems in the session.
-func UnmatchedIgnores(s *collect.Session) ([]string, error) {
+func UnmatchedIgnores(s *session.Session) ([]string, error) {
 	var selectors []userinput.FindingSelector
 	for _, text := range s.Profile.Ignore {
 		if selector, err := userinput.Selector(text); err == nil && (selector.Subject != "" || selector.Tag != "") {

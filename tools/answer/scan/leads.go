@@ -3,7 +3,7 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -23,7 +23,7 @@ func (r *runner) findLeads() judge.Leads {
 			dated = append(dated, &r.result.Findings[i])
 		}
 	}
-	for i, lead := range collect.Each(dated, r.leadFor) {
+	for i, lead := range concurrent.Each(dated, r.leadFor) {
 		dated[i].AddLead(lead)
 	}
 	leads := judge.SuspectLeads(r.result.Findings, r.nodeOfGuest)

@@ -4,25 +4,26 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // siteRows lists the sites. A scan cannot probe those on an offline node, but two kinds are known to be down: one
 // that a monitor has seen fail, and the node's own if SSH gets no answer either.
-func siteRows(s *collect.Session, inv *collect.Inventory, sites []*uptime.Site, now time.Time) []uptime.Row {
+func siteRows(s *session.Session, inv *inventory.Inventory, sites []*uptime.Site, now time.Time) []uptime.Row {
 	shown := show.Each(sites, func(site *uptime.Site) *uptime.Site {
 		h := site.Front.Host
-		isDown := func(c *collect.Cluster) bool {
+		isDown := func(c *inventory.Cluster) bool {
 			if inv.Label(c) != h.Cluster || !model.Offline(c.State, h.Node) || c.Isolated(h.Node) != nil {
 				return false
 			}
-			isSilent := func(e *collect.Entry) bool {
-				_, answers := collect.NodesWithoutClusterFS(s)[e]
-				return e.Dest == c.Destination(h.Node) && !answers && !collect.RefusesRoot(s, e)
+			isSilent := func(e *session.Entry) bool {
+				_, answers := inventory.NodesWithoutClusterFS(s)[e]
+				return e.Dest == c.Destination(h.Node) && !answers && !inventory.RefusesRoot(s, e)
 			}
 			return !site.Front.Past.FailingSince.IsZero() || h.Kind == services.Node && slices.ContainsFunc(s.Nodes, isSilent)
 		}

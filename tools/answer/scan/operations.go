@@ -3,7 +3,7 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/judge"
 )
@@ -12,7 +12,7 @@ import (
 // that failed only because of them.
 func (r *runner) explainRoutineWork() {
 	result := r.result
-	var guests []*collect.Place
+	var guests []*inventory.Place
 	for _, c := range result.Clusters {
 		guests = append(guests, c.Places...)
 	}

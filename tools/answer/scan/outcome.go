@@ -3,7 +3,8 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ func (t *Target) prepare(check judge.Check) bool {
 	}
 	if t.Cluster != nil && !check.HostOnly {
 		t.Session.Miss(t.Cluster.Of.Server.Name(), t.Cluster.Of.Unread(clusterFiles))
-		collect.MissOldFiles(t.Session, t.Cluster.Of)
+		inventory.MissOldFiles(t.Session, t.Cluster.Of)
 	}
 	if check.Scope == judge.ScopeGuest && !t.prepareGuest(check) {
 		return false
@@ -28,7 +29,7 @@ func (t *Target) prepare(check judge.Check) bool {
 		t.LeftToDeepScan()
 		return false
 	}
-	errs := collect.Each(slices.Concat(check.Requires, check.Uses), func(source judge.Input) error {
+	errs := concurrent.Each(slices.Concat(check.Requires, check.Uses), func(source judge.Input) error {
 		_, err := t.Fetch(source)
 		return err
 	})
@@ -47,7 +48,7 @@ func (t *Target) prepareGuest(check judge.Check) bool {
 		t.Session.Incomplete()
 		return false
 	}
-	collect.MissBadLines(t.Session, t.Guest.Config)
+	inventory.MissBadLines(t.Session, t.Guest.Config)
 	switch status := t.Guest.Row.Status; {
 	case status == model.Unknown && t.Entry != nil:
 		t.Session.Incomplete()

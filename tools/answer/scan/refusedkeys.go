@@ -1,7 +1,7 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 )
@@ -14,7 +14,7 @@ func (r *runner) checkRefusedKeys() {
 	for _, c := range r.result.Clusters {
 		for _, e := range s.Nodes {
 			node := c.Of.NodeName(e.Dest)
-			if check == nil || !model.Offline(c.Of.State, node) || !collect.RefusesRoot(s, e) {
+			if check == nil || !model.Offline(c.Of.State, node) || !inventory.RefusesRoot(s, e) {
 				continue
 			}
 			t := r.nodeTarget(c, node).fork()

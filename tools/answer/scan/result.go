@@ -3,25 +3,27 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Result is everything that a scan read and found. While the scan runs, checks may read only
 // Inv and Guests.
 type Result struct {
-	Inv      *collect.Inventory
+	Inv      *inventory.Inventory
 	Clusters []*Cluster
 	Guests   []model.Guest // of all clusters
 	Runtimes []model.RuntimeAnswer
 	// Places are those that gave the answers in Runtimes.
-	Places []*collect.DockerPlace
+	Places []*docker.DockerPlace
 	// Hosts holds the services of each node, followed by its guests, then of the Docker hosts. What
 	// could not be read is in their Unread, and not necessarily among the session's problems.
 	Hosts    []services.Host
@@ -40,9 +42,9 @@ type Result struct {
 
 // A Cluster holds the data of one cluster.
 type Cluster struct {
-	Of *collect.Cluster
+	Of *inventory.Cluster
 	// Places are the guests whose configuration was read, in the order of Facts.Guests.
-	Places []*collect.Place
+	Places []*inventory.Place
 	// Facts holds what the cluster's files say. A check copies it before adding node data.
 	Facts model.AuditFacts
 
@@ -75,12 +77,12 @@ func (c *Cluster) Node(name string) *Node {
 	return nil
 }
 
-func newCluster(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) *Cluster {
-	places := collect.PlacesOf(s, inv, c)
+func newCluster(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster) *Cluster {
+	places := inventory.PlacesOf(s, inv, c)
 	cluster := &Cluster{
 		Of:     c,
 		Places: places,
-		Facts:  *collect.AuditFactsOf(s, inv, c, places),
+		Facts:  *inventory.AuditFactsOf(s, inv, c, places),
 		Nodes:  show.Each(c.Nodes(), func(name string) Node { return Node{Name: name} }),
 	}
 	cluster.guestsByVMID = model.Index(cluster.Facts.Guests, func(g *model.AuditGuest) int { return g.Row.VMID })

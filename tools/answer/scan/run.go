@@ -6,18 +6,23 @@ import (
 	"sync"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 const (
-	clusterFiles = collect.NeedConfigs | collect.NeedPools | collect.NeedCluster | collect.NeedHA
+	clusterFiles = inventory.NeedConfigs | inventory.NeedPools | inventory.NeedCluster | inventory.NeedHA
 
 	// Needs is what the inventory of a scan must hold.
-	Needs = clusterFiles | collect.NeedLive
+	Needs = clusterFiles | inventory.NeedLive
 
 	// guestWorkers bounds the guest checks that run at once on one node, and so the memory of
 	// a large scan. It is above the number of SSH sessions per node.
@@ -34,13 +39,13 @@ var prefetched = []string{"disks", "disk-activity", "lxc-services", "zpool-state
 
 // Run runs every check on everything in the session's profile. Set s.Deep for a deep scan.
 // It fails only if nothing could be examined.
-func Run(s *collect.Session, j judge.Judge) (*Result, error) {
+func Run(s *session.Session, j judge.Judge) (*Result, error) {
 	return runChecks(s, j, registry)
 }
 
 // RunFor is Run with the checks that can report a code at full depth, so that the absence of
 // that code can be trusted.
-func RunFor(s *collect.Session, j judge.Judge, code string) (*Result, error) {
+func RunFor(s *session.Session, j judge.Judge, code string) (*Result, error) {
 	checks := slices.Clone(registry)
 	for i := range checks {
 		checks[i].alwaysDeep = slices.Contains(checks[i].Codes, code)
@@ -48,7 +53,7 @@ func RunFor(s *collect.Session, j judge.Judge, code string) (*Result, error) {
 	return runChecks(s, j, checks)
 }
 
-func runChecks(s *collect.Session, j judge.Judge, checks []registered) (*Result, error) {
+func runChecks(s *session.Session, j judge.Judge, checks []registered) (*Result, error) {
 	s.Whole = true
 	s.Ahead(prefetched...)
 	inv, err := collect.ReadInventoryIfAny(s, Needs)
@@ -71,11 +76,11 @@ func (r *runner) checkEverything() *Result {
 	}
 	parts := []func(){r.checkProfile, r.checkContainers, r.checkBackupServers}
 	for _, c := range r.result.Clusters {
-		collect.MissOfflineNodes(s, c.Of, "")
+		inventory.MissOfflineNodes(s, c.Of, "")
 		parts = append(parts, r.partsOf(c)...)
 	}
 	progress := s.Counter(len(parts))
-	collect.Limited(partWorkers, parts, func(_ int, part func()) {
+	concurrent.Limited(partWorkers, parts, func(_ int, part func()) {
 		part()
 		progress("running checks")
 	})
@@ -91,24 +96,24 @@ func (r *runner) recordInventoryReads() {
 	inv := r.result.Inv
 	r.result.Record.Inventory = map[string]judge.InventoryReads{}
 	for _, c := range inv.Clusters {
-		r.result.Record.Inventory[inv.Label(c)] = judge.InventoryReads{Cluster: collect.GradeClusterReads(s, c), Status: collect.GradeStatusReads(s, c)}
+		r.result.Record.Inventory[inv.Label(c)] = judge.InventoryReads{Cluster: inventory.GradeClusterReads(s, c), Status: storages.GradeStatusReads(s, c)}
 	}
 }
 
 // runWithoutInventory looks for the reason why no node has a cluster filesystem. If it finds
 // none, it returns the inventory's error.
-func runWithoutInventory(s *collect.Session, j judge.Judge, checks []registered, inventoryErr error) (*Result, error) {
-	r := newRunner(s, j, checks, &collect.Inventory{})
+func runWithoutInventory(s *session.Session, j judge.Judge, checks []registered, inventoryErr error) (*Result, error) {
+	r := newRunner(s, j, checks, &inventory.Inventory{})
 	r.checkNodesWithoutClusterFS()
 	result := r.finish()
 	explained := slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Severity == judge.Critical || f.During != "" })
 	if !explained {
 		return nil, inventoryErr
 	}
-	for e := range collect.NodesWithoutClusterFS(s) {
-		s.Miss(e.Name(), collect.ClusterFSDown())
+	for e := range inventory.NodesWithoutClusterFS(s) {
+		s.Miss(e.Name(), session.ClusterFSDown())
 	}
-	if len(collect.NodesWithoutClusterFS(s)) < len(s.Nodes) {
+	if len(inventory.NodesWithoutClusterFS(s)) < len(s.Nodes) {
 		s.Miss("", inventoryErr)
 	}
 	return result, nil
@@ -128,7 +133,7 @@ type runner struct {
 	runtimes map[string]queriedRuntimes      // by the subject of their host
 }
 
-func newRunner(s *collect.Session, j judge.Judge, checks []registered, inv *collect.Inventory) *runner {
+func newRunner(s *session.Session, j judge.Judge, checks []registered, inv *inventory.Inventory) *runner {
 	s.Whole = true
 	result := &Result{Inv: inv, backupServers: make([]scannedServer, len(s.BackupServers))}
 	for _, c := range inv.Clusters {
@@ -144,7 +149,7 @@ func newRunner(s *collect.Session, j judge.Judge, checks []registered, inv *coll
 			Target:      judge.Target{Judge: j, Now: s.Judged, Deep: s.Deep},
 			Session:     s,
 			Result:      result,
-			unreachable: collect.Errorf(show.Internal, "a profile check has no node to read from"),
+			unreachable: session.Errorf(show.Internal, "a profile check has no node to read from"),
 		},
 	}
 }
@@ -154,7 +159,7 @@ func (r *runner) inScope(scope judge.Scope) []registered {
 }
 
 func (r *runner) runAll(checks []registered, t Target) {
-	collect.Parallel(checks, func(_ int, check registered) { r.run(check, t.fork()) })
+	concurrent.Parallel(checks, func(_ int, check registered) { r.run(check, t.fork()) })
 }
 
 // run runs one check on one target and records the outcome.
@@ -176,7 +181,7 @@ func (t *Target) disproves(f judge.Finding) bool {
 	if f.Code != "GUEST_NOT_BOOTING" || t.Entry == nil || t.Place.Type != "qemu" {
 		return false
 	}
-	filesystems, _, err := collect.ReadVMFilesystems(t.Session.Isolated(), t.Entry, t.Place)
+	filesystems, _, err := vm.ReadFilesystems(t.Session.Isolated(), t.Entry, t.Place)
 	return err == nil && filesystems != nil
 }
 

@@ -9,27 +9,27 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
 
 // demoSession opens a session on the demo cluster, in which pve3 is offline.
-func demoSession(t *testing.T, spoil fixtures.Spoil) *collect.Session {
+func demoSession(t *testing.T, spoil fixtures.Spoil) *session.Session {
 	t.Helper()
 	return sessionOn(t, fixtures.Homelab(), spoil)
 }
 
-func sessionOn(t *testing.T, scenario fixtures.Scenario, spoil fixtures.Spoil) *collect.Session {
+func sessionOn(t *testing.T, scenario fixtures.Scenario, spoil fixtures.Spoil) *session.Session {
 	t.Helper()
 	env := collecttest.Replay(t, scenario, fixtures.Options{Spoil: spoil})
 	fleet, err := env.Fleet("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &collect.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now()}
+	return &session.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now()}
 }
 
 func timesOut(node, command string) fixtures.Spoil {
@@ -41,7 +41,7 @@ func timesOut(node, command string) fixtures.Spoil {
 	}
 }
 
-func mustRun(t *testing.T, s *collect.Session, checks []registered) *Result {
+func mustRun(t *testing.T, s *session.Session, checks []registered) *Result {
 	t.Helper()
 	result, err := runChecks(s, judge.Judge{}, checks)
 	if err != nil {

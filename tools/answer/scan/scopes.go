@@ -4,9 +4,12 @@ import (
 	"maps"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -24,10 +27,10 @@ func (r *runner) partsOf(c *Cluster) []func() {
 	for _, node := range c.Of.Nodes() {
 		parts = append(parts, func() {
 			t := r.nodeTarget(c, node)
-			collect.Together(func() { r.runAll(r.inScope(judge.ScopeNode), t) }, func() { r.prefetchHosts(t) })
+			concurrent.Together(func() { r.runAll(r.inScope(judge.ScopeNode), t) }, func() { r.prefetchHosts(t) })
 		})
 	}
-	byNode := map[string][]*collect.Place{}
+	byNode := map[string][]*inventory.Place{}
 	for _, p := range r.guestsOf(c) {
 		byNode[p.Node] = append(byNode[p.Node], p)
 	}
@@ -38,7 +41,7 @@ func (r *runner) partsOf(c *Cluster) []func() {
 }
 
 // guestsOf includes guests without a configuration, so that they get outcomes too.
-func (r *runner) guestsOf(c *Cluster) []*collect.Place {
+func (r *runner) guestsOf(c *Cluster) []*inventory.Place {
 	if len(c.Places) < len(c.Of.State.Guests) {
 		return r.result.Inv.Places(c.Of)
 	}
@@ -67,51 +70,51 @@ func (r *runner) nodeTarget(c *Cluster, node string) Target {
 }
 
 // forGuest narrows a node's target to one of its guests.
-func (t Target) forGuest(p *collect.Place) Target {
+func (t Target) forGuest(p *inventory.Place) Target {
 	t.Subject = p.Subject()
 	t.Place = p
 	t.Guest = t.Cluster.guestsByVMID[p.VMID]
 	return t
 }
 
-func (r *runner) checkGuests(node Target, places []*collect.Place) {
+func (r *runner) checkGuests(node Target, places []*inventory.Place) {
 	checks := r.inScope(judge.ScopeGuest)
 	guests := show.Each(places, node.forGuest)
 	pairs := make([]struct{}, len(guests)*len(checks)) // targets are forked on demand to save memory
-	collect.Limited(guestWorkers, pairs, func(i int, _ struct{}) {
+	concurrent.Limited(guestWorkers, pairs, func(i int, _ struct{}) {
 		r.run(checks[i%len(checks)], guests[i/len(checks)].fork())
 	})
 }
 
 // checkContainers queries every container runtime and runs the container checks on each.
 func (r *runner) checkContainers() {
-	places := collect.ScannedDockerPlaces(r.base.Session, r.result.Inv)
+	places := docker.ScannedPlaces(r.base.Session, r.result.Inv)
 	// All runtimes are queried first, because a check may wait for slow cluster-wide data.
-	queried := collect.Each(places, func(place *collect.DockerPlace) queriedRuntimes {
+	queried := concurrent.Each(places, func(place *docker.DockerPlace) queriedRuntimes {
 		return queryRuntimes(r.base.Session, place)
 	})
-	var runtimes []*collect.DockerPlace
+	var runtimes []*docker.DockerPlace
 	for _, q := range queried {
 		runtimes = append(runtimes, q.runtimes...)
 	}
-	collect.FollowMovedTasks(runtimes)
-	collect.Limited(containerWorkers, queried, func(i int, q queriedRuntimes) {
+	docker.FollowMovedTasks(runtimes)
+	concurrent.Limited(containerWorkers, queried, func(i int, q queriedRuntimes) {
 		r.checkRuntimes(r.runtimeTarget(places[i]), q)
 	})
-	r.result.Runtimes = append(r.result.Runtimes, collect.Answers(runtimes)...)
+	r.result.Runtimes = append(r.result.Runtimes, docker.Answers(runtimes)...)
 	r.result.Places = append(r.result.Places, runtimes...)
 	r.recordUnsearchedGuests(places)
 }
 
 // queriedRuntimes holds the answers of one guest or Docker host, which can run both Docker and Podman.
 type queriedRuntimes struct {
-	runtimes []*collect.DockerPlace
-	by       *collect.Session
+	runtimes []*docker.DockerPlace
+	by       *session.Session
 }
 
-func queryRuntimes(s *collect.Session, place *collect.DockerPlace) queriedRuntimes {
+func queryRuntimes(s *session.Session, place *docker.DockerPlace) queriedRuntimes {
 	view := s.ForCheck()
-	return queriedRuntimes{collect.ReadContainers(view, []*collect.DockerPlace{place}), view}
+	return queriedRuntimes{docker.ReadContainers(view, []*docker.DockerPlace{place}), view}
 }
 
 func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
@@ -143,7 +146,7 @@ func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
 	}
 }
 
-func (r *runner) runtimeTarget(place *collect.DockerPlace) Target {
+func (r *runner) runtimeTarget(place *docker.DockerPlace) Target {
 	if place.Guest == nil {
 		return r.hostTarget(place.Entry, place.Place.Host, place.Place.Subject(""))
 	}
@@ -153,7 +156,7 @@ func (r *runner) runtimeTarget(place *collect.DockerPlace) Target {
 
 // recordUnsearchedGuests keeps the container findings of a VM from resolving while it is locked
 // or its agent is disabled.
-func (r *runner) recordUnsearchedGuests(searched []*collect.DockerPlace) {
+func (r *runner) recordUnsearchedGuests(searched []*docker.DockerPlace) {
 	unsearched := map[string]bool{}
 	for _, g := range r.result.Guests {
 		unsearched[g.Subject()] = true
@@ -168,7 +171,7 @@ func (r *runner) recordUnsearchedGuests(searched []*collect.DockerPlace) {
 	}
 }
 
-func (r *runner) hostTarget(e *collect.Entry, name, subject string) Target {
+func (r *runner) hostTarget(e *session.Entry, name, subject string) Target {
 	t := r.base
 	t.Entry = e
 	t.Node = name
@@ -181,7 +184,7 @@ func (r *runner) hostTarget(e *collect.Entry, name, subject string) Target {
 func (r *runner) checkBackupServers() {
 	s := r.base.Session
 	checks := show.Only(r.inScope(judge.ScopeNode), func(c registered) bool { return c.BackupServers })
-	collect.Parallel(s.BackupServers, func(_ int, e *collect.Entry) {
+	concurrent.Parallel(s.BackupServers, func(_ int, e *session.Entry) {
 		t := r.hostTarget(e, model.HostName(e.Dest), model.HostSubject(e.Dest))
 		t.BackupServer = true
 		_, err := judge.MountsSource.Try(t.fork())
@@ -201,7 +204,7 @@ func (r *runner) checkBackupServers() {
 // or are cut off from their cluster's.
 func (r *runner) checkNodesWithoutClusterFS() {
 	checks := show.Only(r.inScope(judge.ScopeNode), func(c registered) bool { return c.HostOnly })
-	sites := collect.NodesWithoutClusterFS(r.base.Session)
+	sites := inventory.NodesWithoutClusterFS(r.base.Session)
 	r.checkIsolatedNodes()
 	r.checkRefusedKeys()
 	for _, e := range r.result.Inv.Unplaced {
@@ -212,7 +215,7 @@ func (r *runner) checkNodesWithoutClusterFS() {
 			r.record(check, judge.CheckOutcome{Subject: model.HostSubject(e.Dest), State: judge.CheckCouldNotRun, Reason: "the node is unreachable"})
 		}
 	}
-	collect.Parallel(slices.Collect(maps.Keys(sites)), func(_ int, e *collect.Entry) {
+	concurrent.Parallel(slices.Collect(maps.Keys(sites)), func(_ int, e *session.Entry) {
 		t := r.hostTarget(e, model.HostName(e.Dest), model.HostSubject(e.Dest))
 		if site := sites[e]; site.Cluster != nil {
 			t = r.hostTarget(e, site.Node, model.Subject(r.result.Inv.Label(site.Cluster), "node", site.Node))
@@ -226,7 +229,7 @@ func (r *runner) checkNodesWithoutClusterFS() {
 func (r *runner) checkIsolatedNodes() {
 	checks := show.Only(r.checks, func(c registered) bool { return c.ID == judge.MembershipCheck })
 	for _, c := range r.result.Clusters {
-		collect.Parallel(c.Of.Nodes(), func(_ int, node string) {
+		concurrent.Parallel(c.Of.Nodes(), func(_ int, node string) {
 			if e := c.Of.Isolated(node); e != nil {
 				t := r.nodeTarget(c, node)
 				t.Entry = e

@@ -4,16 +4,16 @@ import (
 	"cmp"
 
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/hop"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // explainSites diagnoses the sites that are down, from what a scan has read and found.
-func explainSites(s *collect.Session, r *Result, sites []*uptime.Site, work func(subject string) string) {
+func explainSites(s *session.Session, r *Result, sites []*uptime.Site, work func(subject string) string) {
 	down := show.Only(sites, func(site *uptime.Site) bool { return site.State() == uptime.Down })
 	if len(down) == 0 {
 		return

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -25,7 +25,7 @@ type degradation struct {
 }
 
 // markDegraded sets [uptime.Site.Degraded] and [judge.Finding.Degrades].
-func markDegraded(s *collect.Session, r *Result, plan *sitecheck.Plan) {
+func markDegraded(s *session.Session, r *Result, plan *sitecheck.Plan) {
 	s = s.ForCheck().Isolated()
 	d := degradation{plan: plan, graph: sync.OnceValue(func() deps.Graph { return deps.Collect(s, nil, r.Hosts) })}
 	for i, f := range r.Findings {

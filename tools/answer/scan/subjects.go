@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -68,7 +69,7 @@ func (r *Result) FindingsAbout(name string) ([]judge.Finding, error) {
 	if name == "" || onlyCluster {
 		return r.Findings, nil
 	}
-	guest, guestErr := r.Inv.Find(collect.Text(name))
+	guest, guestErr := r.Inv.Find(inventory.Text(name))
 	node, _ := r.Inv.Node(name)
 	storage, _ := r.Inv.StorageID(name)
 	matches := func(subject string) bool {
@@ -81,7 +82,7 @@ func (r *Result) FindingsAbout(name string) ([]judge.Finding, error) {
 	known := storage != "" || slices.ContainsFunc(r.Subjects(), matches)
 	guestCode := show.NotFound
 	if guestErr != nil {
-		guestCode = collect.AsError(guestErr).Code
+		guestCode = session.AsError(guestErr).Code
 	}
 	sharedGuestName := guestCode == show.Ambiguous && slices.ContainsFunc(r.Guests, func(g model.Guest) bool {
 		return strings.EqualFold(g.Name, name)
@@ -117,5 +118,5 @@ func (r *Result) unknownSubject(name string) error {
 	}
 	lastSegment := name[strings.LastIndexByte(name, '/')+1:]
 	hint := cmp.Or(show.DidYouMean(lastSegment, names), "list_guests, list_nodes and list_storage show the names")
-	return collect.Errorf(show.NotFound, "no guest, node, storage or other subject named %s", name).WithHint("%s", hint)
+	return session.Errorf(show.NotFound, "no guest, node, storage or other subject named %s", name).WithHint("%s", hint)
 }

@@ -3,8 +3,10 @@ package scan
 import (
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -12,16 +14,16 @@ import (
 type Target struct {
 	judge.Target
 	// Session attributes whatever it misses to this run of the check.
-	Session *collect.Session
+	Session *session.Session
 	Result  *Result
 	// Cluster is nil in profile scope and for a host without cluster data.
 	Cluster *Cluster
 	// Entry is the SSH destination of Node. It is nil in profile scope, and in an Offline check
 	// whose node cannot be reached.
-	Entry *collect.Entry
+	Entry *session.Entry
 	// Place is set together with Guest, and Docker together with Runtime.
-	Place  *collect.Place
-	Docker *collect.DockerPlace
+	Place  *inventory.Place
+	Docker *docker.DockerPlace
 
 	unreachable    error // why Entry is nil
 	readsLogs      bool  // see Focus.Logs
@@ -33,7 +35,7 @@ type Target struct {
 	listed         []string      // see judge.CheckTrace.Listed
 	surveyed       *surveyedHost // set in host scope
 
-	focusedGuest *collect.Place // see Focus.Guest
+	focusedGuest *inventory.Place // see Focus.Guest
 }
 
 // fork returns a copy of the target with an empty record of gaps.
@@ -45,7 +47,7 @@ func (t Target) fork() *Target {
 }
 
 // Site returns the target's node as package collect names it.
-func (t *Target) Site() collect.Site { return collect.Site{Cluster: t.Cluster.Of, Node: t.Node} }
+func (t *Target) Site() inventory.Site { return inventory.Site{Cluster: t.Cluster.Of, Node: t.Node} }
 
 // On returns a target that reads sources from another node of the same cluster.
 func (t *Target) On(node string) *Target {
@@ -61,7 +63,7 @@ func (t *Target) Fetch(source judge.Input, args ...string) (any, error) {
 	if t.Entry == nil {
 		return nil, t.unreachable
 	}
-	value, err := collect.HearAs(t.Session, t.Entry, source, source.Command(), source.Decode, args...)
+	value, err := session.HearAs(t.Session, t.Entry, source, source.Command(), source.Decode, args...)
 	if err == nil && t.Place != nil {
 		err = t.Session.Omitted(t.Entry, source.Command(), t.Place.VMID)
 	}
@@ -82,16 +84,16 @@ func (t *Target) Zone() *time.Location {
 	if t.Entry == nil {
 		return time.UTC
 	}
-	return collect.ReadZone(t.Session, t.Entry)
+	return inventory.ReadZone(t.Session, t.Entry)
 }
 
 // NotInspected records a permanent limit of the target, such as "guest-exec is disabled".
 // The scan lists the subject once and stays complete.
-func (t *Target) NotInspected(reason string) { t.Miss(collect.NotInspectable(t.Subject, reason)) }
+func (t *Target) NotInspected(reason string) { t.Miss(session.NotInspectable(t.Subject, reason)) }
 
 // LeftToDeepScan records that a routine scan skipped the check for this target.
 func (t *Target) LeftToDeepScan() {
-	t.Miss(collect.Errorf(show.Unsupported, "left to a deep scan").WithCause(show.CauseDeepOnly))
+	t.Miss(session.Errorf(show.Unsupported, "left to a deep scan").WithCause(show.CauseDeepOnly))
 }
 
 // Settle states whether the check could decide the codes for a subject, whatever its gaps were.
@@ -130,7 +132,7 @@ func (f *Fact[T]) Peek(t *Target) T {
 
 type collected[T any] struct {
 	value T
-	by    *collect.Session
+	by    *session.Session
 }
 
 type factKey[T any] struct {
@@ -149,7 +151,7 @@ func (f *Fact[T]) collect(t *Target) collected[T] {
 	case judge.ScopeGuest, judge.ScopeContainer:
 		key.name = t.Subject
 	}
-	result, _ := collect.Once(t.Session, key, func() (collected[T], error) {
+	result, _ := session.Once(t.Session, key, func() (collected[T], error) {
 		collector := t.fork()
 		return collected[T]{f.Collect(collector), collector.Session}, nil
 	})

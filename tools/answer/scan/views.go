@@ -1,9 +1,9 @@
 package scan
 
 import (
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 )
 
 // Audit groups findings of the scan by subject.
@@ -25,7 +25,7 @@ func (r *Result) Audit(findings []judge.Finding, filter judge.AuditFilter) *judg
 }
 
 // Status summarises the scan, together with whatever else the session could not read.
-func (r *Result) Status(s *collect.Session) *judge.Status {
+func (r *Result) Status(s *session.Session) *judge.Status {
 	facts := judge.StatusFacts{
 		Findings: r.Findings,
 		Guests:   r.Guests,

@@ -5,7 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -36,7 +37,7 @@ func measureContainer(t *Target) ([]parse.GuestFilesystem, error) {
 		}
 		return fromNode, nil
 	}
-	inside, err := collect.ReadContainerFilesystems(t.Session, t.Entry, t.Place)
+	inside, err := lxc.ReadFilesystems(t.Session, t.Entry, t.Place)
 	switch {
 	case err == nil:
 		return inside, nil
@@ -96,7 +97,7 @@ func lvmReader(t *Target) func() parse.LVM {
 		if t.Entry == nil {
 			return parse.LVM{}
 		}
-		volumes, _ := collect.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
+		volumes, _ := storages.ReadLogicalVolumes(t.Session, t.Cluster.Of, t.Entry)
 		return volumes
 	}
 }

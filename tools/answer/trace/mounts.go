@@ -3,8 +3,9 @@ package trace
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
@@ -97,9 +98,9 @@ func (w *World) systemOf(m *locate.Machine) (system parse.GuestSystem) {
 	switch node, err := m.Guest.In.At(m.Node); {
 	case err != nil:
 	case m.Kind == services.VM:
-		system = collect.ReadVMOverview(w.Session.Isolated(), node, m.Guest).System
+		system = vm.ReadOverview(w.Session.Isolated(), node, m.Guest).System
 	default:
-		system, _ = collect.ReadSystem(w.Session.Isolated(), node, m.Guest)
+		system, _ = guestos.ReadSystem(w.Session.Isolated(), node, m.Guest)
 	}
 	return system
 }

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/hop"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/stackread"
@@ -20,6 +19,7 @@ import (
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/parse/workload"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -73,7 +73,7 @@ func (w *World) mountsOfNode(m *locate.Machine) []parse.Mount {
 	if err != nil {
 		return nil
 	}
-	mounts, _ := collect.Hear(w.Session.Isolated(), node, "mounts", parse.Mounts)
+	mounts, _ := session.Hear(w.Session.Isolated(), node, "mounts", parse.Mounts)
 	return mounts
 }
 

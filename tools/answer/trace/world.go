@@ -6,23 +6,25 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/collect/hop"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A World reads the data of a trace on demand, and everything once.
 type World struct {
-	Session   *collect.Session
-	Inv       *collect.Inventory
+	Session   *session.Session
+	Inv       *inventory.Inventory
 	Directory *locate.Directory
 	// Effort limits what is read of a connection.
 	Effort hop.State
@@ -85,7 +87,7 @@ func (w *World) Graph() deps.Graph {
 
 // MountTables has nil for a process that cannot be read. A node shows only those of its LXC guests.
 func (w *World) MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.GuestMount {
-	return collect.Each(pids, func(pid procfs.PID) []parse.GuestMount {
+	return concurrent.Each(pids, func(pid procfs.PID) []parse.GuestMount {
 		if m.Kind != services.LXC || pid == 0 {
 			return nil
 		}
@@ -93,7 +95,7 @@ func (w *World) MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.Gues
 		if err != nil {
 			return nil
 		}
-		table, err := collect.Hear(w.Session.Isolated(), e, "lxc-mountinfo", parse.GuestMounts, strconv.Itoa(int(pid)), strconv.Itoa(m.VMID))
+		table, err := session.Hear(w.Session.Isolated(), e, "lxc-mountinfo", parse.GuestMounts, strconv.Itoa(int(pid)), strconv.Itoa(m.VMID))
 		if err != nil || len(table) == 0 { // the process may have ended
 			return nil
 		}

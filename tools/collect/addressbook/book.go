@@ -13,9 +13,13 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,23 +30,23 @@ type Book struct {
 	// Declared is the profile with the ranges and entries that it has now.
 	Declared *profiles.Profile
 
-	s            *collect.Session
-	inv          *collect.Inventory
+	s            *session.Session
+	inv          *inventory.Inventory
 	machines     map[string]machineName // guests and nodes, by their label in Holder.Who
 	nodes        []*nodeNet             // that could be asked
 	seen         map[netip.Addr][]model.NeighbourSeen
 	unlisted     []netip.Prefix                // SDN's subnets of which its own list of addresses says nothing
-	dynamic      []*collect.DynamicNIC         // of running guests whose addresses are not in the configuration
-	closed       []*collect.DynamicNIC         // of guests that do not run, with addresses that may be set inside
+	dynamic      []*networks.DynamicNIC        // of running guests whose addresses are not in the configuration
+	closed       []*networks.DynamicNIC        // of guests that do not run, with addresses that may be set inside
 	probed       atomic.Int32                  // addresses asked for in this call
 	isUnrecorded atomic.Bool                   // a replay lacks a probe
-	pingDenied   atomic.Pointer[collect.Error] // why further probes would fail too
+	pingDenied   atomic.Pointer[session.Error] // why further probes would fail too
 	observed     bool                          // guests and containers were asked
 
-	places       []*collect.Place     // the guests that have a configuration, without templates
+	places       []*inventory.Place   // the guests that have a configuration, without templates
 	guestLinks   []model.Uplink       // the bridges and VLANs on which guests have static addresses
 	guestsOnLink map[model.Uplink]int // how many devices each of those has
-	dockerOff    []*collect.Place     // LXC guests that do not run, and may have Docker
+	dockerOff    []*inventory.Place   // LXC guests that do not run, and may have Docker
 	directory    guestaddresses.Directory
 	recalled     map[netip.Addr][]model.Holder // from the directory
 	lastUses     map[netip.Addr]guestaddresses.Use
@@ -68,13 +72,13 @@ type Book struct {
 // Read reads configurations, neighbour tables, node addresses and SDN.
 // What cannot be read keeps every address from being proven free. on is "" or the
 // one bridge or VLAN (vmbr0, vmbr0.20) that is meant.
-func Read(s *collect.Session, on string) (*Book, error) {
-	segment, err := collect.ParseSegment(on)
+func Read(s *session.Session, on string) (*Book, error) {
+	segment, err := networks.ParseSegment(on)
 	if err != nil {
 		return nil, err
 	}
 	s.Ahead("mounts", "addresses", "routes", "neighbours", "named-addresses")
-	inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedCluster|collect.NeedLive)
+	inv, err := collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedCluster|inventory.NeedLive)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +87,7 @@ func Read(s *collect.Session, on string) (*Book, error) {
 
 // FromInventory is Read with an inventory that was read already; segment is
 // the one network that is meant, or nil.
-func FromInventory(s *collect.Session, inv *collect.Inventory, segment *model.Segment) *Book {
+func FromInventory(s *session.Session, inv *inventory.Inventory, segment *model.Segment) *Book {
 	b := &Book{
 		AddressPlan: model.AddressPlan{On: segment, Owners: map[string]string{}}, machines: map[string]machineName{}, s: s, inv: inv,
 		holders: map[netip.Addr][]model.Holder{}, seen: map[netip.Addr][]model.NeighbourSeen{}, told: map[*parse.GuestConfig][]parse.GuestInterface{},
@@ -96,10 +100,10 @@ func FromInventory(s *collect.Session, inv *collect.Inventory, segment *model.Se
 		b.miss("the profile's declarations, because it cannot be read any more")
 	}
 	var nodes []*nodeNet
-	sites, _ := collect.ChooseSites(s, inv, "")
-	collect.Together(
-		func() { nodes = collect.Each(sites, b.read) },
-		func() { collect.Parallel(inv.Clusters, func(_ int, c *collect.Cluster) { b.readSDN(c) }) },
+	sites, _ := inventory.ChooseSites(s, inv, "")
+	concurrent.Together(
+		func() { nodes = concurrent.Each(sites, b.read) },
+		func() { concurrent.Parallel(inv.Clusters, func(_ int, c *inventory.Cluster) { b.readSDN(c) }) },
 	)
 	for _, e := range inv.Unplaced {
 		b.miss("%s is unreachable, so its guests are unknown", e.Dest)
@@ -212,7 +216,7 @@ func (b *Book) view(a netip.Addr) model.AddressView {
 }
 
 func (b *Book) holdersOf(a netip.Addr) []model.Holder {
-	holders := slices.Concat(b.holders[a], b.recalled[a], collect.SightingsOf(b.s.Fleet).Of(a, b.s.Begun))
+	holders := slices.Concat(b.holders[a], b.recalled[a], networks.SightingsOf(b.s.Fleet).Of(a, b.s.Begun))
 	if file := b.inFiles[a]; file != "" && len(holders) == 0 { // files also name the addresses of other machines
 		return []model.Holder{{Detail: file, Source: sourceDocker, Address: a}}
 	}
@@ -269,7 +273,7 @@ func (b *Book) conclude(v model.AddressView) judge.AddressCheck {
 		v.Missing, reasons = append(v.Missing, rangeDoubt.Missing), append(reasons, rangeDoubt.Missing)
 	}
 	if len(v.Missing) == 0 { // no declaration or fallback stands in for what was refused
-		v.Missing = show.Each(b.s.Refusals(), func(r collect.Refusal) string { return "some sources, because " + r.Message })
+		v.Missing = show.Each(b.s.Refusals(), func(r session.Refusal) string { return "some sources, because " + r.Message })
 	}
 	check := judge.JudgeAddress(v)
 	if check.NoSignOfUse && len(check.Missing) == len(reasons) {
@@ -300,7 +304,7 @@ func (b *Book) conclude(v model.AddressView) judge.AddressCheck {
 }
 
 // describeDoubts returns "" if one of the guests is not stopped.
-func describeDoubts(guests []*collect.Place, notices []string, rangeDoubt *RangeDoubt) (sentences string) {
+func describeDoubts(guests []*inventory.Place, notices []string, rangeDoubt *RangeDoubt) (sentences string) {
 	if len(guests) > 0 {
 		if sentences = doubtAbout(guests); sentences == "" {
 			return ""
@@ -315,12 +319,12 @@ func describeDoubts(guests []*collect.Place, notices []string, rangeDoubt *Range
 
 // onSegment are those of nics that are on the network of an address. If no node or guest shows which
 // that is, it is every one.
-func (b *Book) onSegment(v model.AddressView, nics []*collect.DynamicNIC) []*collect.DynamicNIC {
+func (b *Book) onSegment(v model.AddressView, nics []*networks.DynamicNIC) []*networks.DynamicNIC {
 	links, isRouted := v.Uplinks, len(v.Uplinks) == 0
 	if isRouted {
 		links = b.guestLinksOf(v.Address)
 	}
-	return show.Only(nics, func(d *collect.DynamicNIC) bool {
+	return show.Only(nics, func(d *networks.DynamicNIC) bool {
 		return len(links) == 0 || d.Anywhere || slices.ContainsFunc(links, func(u model.Uplink) bool {
 			mayBeItsRouter := isRouted && d.Place.Status == model.Running && d.Nic.VLAN == nil && d.Nic.Bridge == u.Segment.Bridge
 			return mayBeItsRouter || b.relate(d, u) != model.Other
@@ -328,6 +332,6 @@ func (b *Book) onSegment(v model.AddressView, nics []*collect.DynamicNIC) []*col
 	})
 }
 
-func (b *Book) relate(d *collect.DynamicNIC, u model.Uplink) model.Relation {
+func (b *Book) relate(d *networks.DynamicNIC, u model.Uplink) model.Relation {
 	return model.Relate(model.SegmentOf(d.Nic), d.Place.In.Name, u, b.Nodes)
 }

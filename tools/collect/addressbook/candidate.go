@@ -3,12 +3,12 @@ package addressbook
 import (
 	"net/netip"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/judge"
 )
 
 // TakeContainers adds the addresses of containers that were listed already. It sends no command.
-func (b *Book) TakeContainers(runtimes []*collect.DockerPlace) {
+func (b *Book) TakeContainers(runtimes []*docker.DockerPlace) {
 	for _, p := range runtimes {
 		b.containersOf(p, nil)
 	}

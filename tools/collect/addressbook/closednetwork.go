@@ -5,8 +5,9 @@ import (
 	"regexp"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/dhcpservers"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -34,10 +35,10 @@ func (b *Book) isSearchedInVain(cluster, bridge string, port dhcpservers.Port) b
 			return false
 		}
 	}
-	guests := show.Only(b.places, func(p *collect.Place) bool {
+	guests := show.Only(b.places, func(p *inventory.Place) bool {
 		return p.In.Name == cluster && slices.ContainsFunc(p.Config.Current.AllNICs(), func(n parse.GuestNIC) bool { return n.Bridge == bridge })
 	})
-	isClosed := collect.Each(guests, func(p *collect.Place) bool { return port.IsClosedIn(b.s, p) })
+	isClosed := concurrent.Each(guests, func(p *inventory.Place) bool { return port.IsClosedIn(b.s, p) })
 	return !slices.Contains(isClosed, false)
 }
 

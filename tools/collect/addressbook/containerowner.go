@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -26,7 +27,7 @@ func (b *Book) nameContainer(v model.AddressView) {
 		return
 	}
 	places := b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic)))
-	for _, p := range collect.ReadContainers(b.s, onlyRoot(show.Only(places, func(p *collect.DockerPlace) bool { return b.mayHaveContainerAt(p, v) }))) {
+	for _, p := range docker.ReadContainers(b.s, onlyRoot(show.Only(places, func(p *docker.DockerPlace) bool { return b.mayHaveContainerAt(p, v) }))) {
 		b.containersOf(p, nil)
 	}
 	if slices.ContainsFunc(b.holders[v.Address], isNamed) { // what is remembered of running guests is outdated
@@ -37,7 +38,7 @@ func (b *Book) nameContainer(v model.AddressView) {
 // mayHaveContainerAt is true if an address has replied as a container would: with a generated MAC address on
 // macvlan, or on ipvlan with that of a guest which has another address. Without any reply, it is true for an
 // address that is only named, as a device or a DNS server is.
-func (b *Book) mayHaveContainerAt(place *collect.DockerPlace, v model.AddressView) bool {
+func (b *Book) mayHaveContainerAt(place *docker.DockerPlace, v model.AddressView) bool {
 	if place.Guest != nil && b.hadContainerAt(place.Guest, v.Address) {
 		return true
 	}
@@ -59,7 +60,7 @@ func (b *Book) mayHaveContainerAt(place *collect.DockerPlace, v model.AddressVie
 }
 
 // hadContainerAt reports whether a container of a guest had an address when they were last listed.
-func (b *Book) hadContainerAt(p *collect.Place, a netip.Addr) bool {
+func (b *Book) hadContainerAt(p *inventory.Place, a netip.Addr) bool {
 	return slices.ContainsFunc(b.directory.Of(p), func(seen guestaddresses.Sighting) bool {
 		return seen.Source == guestaddresses.Containers && seen.Address == a && !seen.Former
 	})

@@ -8,23 +8,27 @@ import (
 	"strings"
 	"sync"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // mayHaveContainers are the docker hosts, the containers of Proxmox that run, and the VMs
 // among guests whose agent can be asked.
-func (b *Book) mayHaveContainers(guests []*collect.DynamicNIC) []*collect.DockerPlace {
-	places := slices.DeleteFunc(collect.AllDockerPlaces(b.s, b.inv), func(p *collect.DockerPlace) bool {
+func (b *Book) mayHaveContainers(guests []*networks.DynamicNIC) []*docker.DockerPlace {
+	places := slices.DeleteFunc(docker.AllPlaces(b.s, b.inv), func(p *docker.DockerPlace) bool {
 		return p.Guest != nil && (p.Guest.Type != "lxc" || p.Off())
 	})
 	for _, d := range show.Only(guests, hasAgent) {
-		places = append(places, collect.NewDockerPlace(d.Place))
+		places = append(places, docker.NewDockerPlace(d.Place))
 	}
 	return places
 }
@@ -32,13 +36,13 @@ func (b *Book) mayHaveContainers(guests []*collect.DynamicNIC) []*collect.Docker
 // nodesThemselves names the nodes that have a container runtime of their own, which is
 // asked only as one of docker_hosts.
 func (b *Book) nodesThemselves() {
-	collect.Parallel(b.nodes, func(_ int, n *nodeNet) {
-		there, err := collect.Hear(b.s, n.entry, "host-programs", parse.RuntimePrograms)
+	concurrent.Parallel(b.nodes, func(_ int, n *nodeNet) {
+		there, err := session.Hear(b.s, n.entry, "host-programs", parse.RuntimePrograms)
 		found := slices.Concat(there.Installed, there.Left)
 		switch {
 		case err != nil:
-			b.miss("containers running directly on node %s: %s", n.Node, collect.AsError(err).Message)
-		case len(found) > 0 && !collect.IsDockerHost(b.s, n.entry):
+			b.miss("containers running directly on node %s: %s", n.Node, session.AsError(err).Message)
+		case len(found) > 0 && !docker.IsDockerHost(b.s, n.entry):
 			b.miss("%s containers running directly on node %s; add the node to docker_hosts", strings.Join(found, " and "), n.Node)
 		}
 	})
@@ -47,16 +51,16 @@ func (b *Book) nodesThemselves() {
 // containers takes the addresses of containers on networks of their own (macvlan
 // and ipvlan), also those that stopped ones will have again. Addresses inside a
 // bridge network of Docker are the guest's own business.
-func (b *Book) containers(places []*collect.DockerPlace) {
-	var runtimes []*collect.DockerPlace
+func (b *Book) containers(places []*docker.DockerPlace) {
+	var runtimes []*docker.DockerPlace
 	var surveys []runtimeSurvey
 	copies := copyPlaces(places)
 	var stacks []stackread.Runtime
-	collect.Together(func() {
-		runtimes = collect.ReadContainers(b.s, onlyRoot(places))
-		stacks = stackread.Of(b.s, runtimes, collect.WaitUntilSure)
-	}, func() { surveys = collect.Each(copies, b.surveyRuntimes) })
-	byMachine := maps.Collect(show.Groups(runtimes, func(p *collect.DockerPlace) model.Where { return p.Place.Where }))
+	concurrent.Together(func() {
+		runtimes = docker.ReadContainers(b.s, onlyRoot(places))
+		stacks = stackread.Of(b.s, runtimes, composefiles.WaitUntilSure)
+	}, func() { surveys = concurrent.Each(copies, b.surveyRuntimes) })
+	byMachine := maps.Collect(show.Groups(runtimes, func(p *docker.DockerPlace) model.Where { return p.Place.Where }))
 	for i, place := range places {
 		own, isListed := byMachine[place.Place.Where], true
 		for _, p := range own {
@@ -65,7 +69,7 @@ func (b *Book) containers(places []*collect.DockerPlace) {
 			b.doubtUndescribed(p)
 		}
 		if isListed {
-			b.directory.LearnContainers(place.Guest, collect.Answers(own), b.outside)
+			b.directory.LearnContainers(place.Guest, docker.Answers(own), b.outside)
 		}
 		for _, e := range surveys[i].reserved {
 			if what := e.What + " in " + place.Name(); e.Last.IsValid() {
@@ -79,7 +83,7 @@ func (b *Book) containers(places []*collect.DockerPlace) {
 }
 
 // onlyRoot leaves out the runtimes that show no address on the LAN.
-func onlyRoot(places []*collect.DockerPlace) []*collect.DockerPlace {
+func onlyRoot(places []*docker.DockerPlace) []*docker.DockerPlace {
 	for _, p := range places {
 		p.OnlyRoot = true
 	}
@@ -87,8 +91,8 @@ func onlyRoot(places []*collect.DockerPlace) []*collect.DockerPlace {
 }
 
 // copyPlaces lets several collectors, which each write to a place, run at once.
-func copyPlaces(places []*collect.DockerPlace) []*collect.DockerPlace {
-	return show.Each(places, func(p *collect.DockerPlace) *collect.DockerPlace { return new(*p) })
+func copyPlaces(places []*docker.DockerPlace) []*docker.DockerPlace {
+	return show.Each(places, func(p *docker.DockerPlace) *docker.DockerPlace { return new(*p) })
 }
 
 type runtimeSurvey struct {
@@ -99,29 +103,29 @@ type runtimeSurvey struct {
 	reserved  []guestaddresses.Entry // by Docker's networks
 }
 
-func (b *Book) surveyRuntimes(place *collect.DockerPlace) (found runtimeSurvey) {
-	query := workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, place)}
+func (b *Book) surveyRuntimes(place *docker.DockerPlace) (found runtimeSurvey) {
+	query := workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, place)}
 	running, err := query.Runtimes() // ReadContainers reports a failure
 	if err == nil && running.Docker == parse.Present {
-		if found.reserved, err = b.directory.ReadNetworks(place, query); err != nil && !collect.IsUnrecorded(err) {
-			b.miss("Docker's networks in %s: %s", place.Name(), collect.AsError(err).Message)
+		if found.reserved, err = b.directory.ReadNetworks(place, query); err != nil && !session.IsUnrecorded(err) {
+			b.miss("Docker's networks in %s: %s", place.Name(), session.AsError(err).Message)
 		}
 		return found
 	}
 	// On a Docker host, the other user of Podman may be root.
 	hasOthers := slices.Contains(running.Elsewhose, "docker") || len(running.Elsewhose) > 0 && query.Place.Guest != nil
 	found.isRootless = hasOthers && running.Docker == parse.Absent && running.Podman == parse.Absent && len(running.Running) == 0
-	found.isForeign = collect.CauseOf(err) == show.CauseNotInspectable || err == nil && running.Docker == parse.CannotTell
+	found.isForeign = session.CauseOf(err) == show.CauseNotInspectable || err == nil && running.Docker == parse.CannotTell
 	return found
 }
 
 // checkRuntime notes what a runtime did not list, and reports whether there is no more to read.
-func (b *Book) checkRuntime(p *collect.DockerPlace, survey runtimeSurvey) bool {
+func (b *Book) checkRuntime(p *docker.DockerPlace, survey runtimeSurvey) bool {
 	switch status := p.Place.Status; {
 	case survey.isRootless, p.IsUnused && p.Guest != nil, status == model.PlaceOK && p.Err == nil, status == model.PlaceNoDocker && p.Guest != nil:
 		return true
 	case status == model.PlaceOK:
-		b.miss("containers in %s: %s", p.Name(), strings.TrimPrefix(collect.AsError(p.Err).Message, p.Name()+": "))
+		b.miss("containers in %s: %s", p.Name(), strings.TrimPrefix(session.AsError(p.Err).Message, p.Name()+": "))
 	case status == model.PlaceNoDocker:
 		b.miss("containers on Docker host %s: %s", p.Name(), p.Place.Reason)
 	case status == model.PlaceGuestStopped:
@@ -135,14 +139,14 @@ func (b *Book) checkRuntime(p *collect.DockerPlace, survey runtimeSurvey) bool {
 }
 
 // stepToList says how the owner can end the doubt about a runtime that did not list its containers.
-func stepToList(p *collect.DockerPlace) string {
+func stepToList(p *docker.DockerPlace) string {
 	switch {
 	case p.Place.Status == model.PlaceDaemonStopped:
 		return "start Docker, or uninstall it if it is not used"
 	case p.Place.Status == model.PlaceNodeNotReached: // the answer gives the step once for the node
 		return ""
 	case p.Err != nil:
-		return collect.AsError(p.Err).Hint
+		return session.AsError(p.Err).Hint
 	case p.Place.Runtime == "docker":
 		return "if Docker was uninstalled, remove /var/lib/docker and /etc/docker"
 	case p.Place.Runtime == "podman":
@@ -157,9 +161,9 @@ func isBuiltIn(network string) bool {
 }
 
 // doubtUndescribed notes the networks on which a container that Docker cannot inspect may have a fixed address.
-func (b *Book) doubtUndescribed(p *collect.DockerPlace) {
+func (b *Book) doubtUndescribed(p *docker.DockerPlace) {
 	read := sync.OnceValue(func() map[string]guestaddresses.DockerNetwork {
-		networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, p)}) // unread ones stay in doubt
+		networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, p)}) // unread ones stay in doubt
 		return networks
 	})
 	for _, c := range p.Undescribed {
@@ -180,7 +184,7 @@ func (b *Book) doubtUndescribed(p *collect.DockerPlace) {
 }
 
 // containersOf takes the addresses of the containers that one runtime told.
-func (b *Book) containersOf(p *collect.DockerPlace, reserved []guestaddresses.Entry) {
+func (b *Book) containersOf(p *docker.DockerPlace, reserved []guestaddresses.Entry) {
 	where := p.Name()
 	outside := map[string]bool{} // whether a network leads out of the guest, where its gateway is told
 	for _, c := range p.Containers {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -27,23 +27,25 @@ type StoppedGuest struct {
 
 // Undeclared returns the stopped guests that could have one of some addresses, by VMID.
 func (b *Book) Undeclared(addresses ...netip.Addr) []StoppedGuest {
-	var places []*collect.Place
+	var places []*inventory.Place
 	for _, a := range addresses {
 		guests, _ := b.unchecked(b.view(a))
 		places = append(places, guests...)
 	}
-	places = show.Only(b.places, func(p *collect.Place) bool { return isDeclarable(p) && slices.Contains(places, p) && !b.awaitsTasks(p) })
-	show.Sort(places, func(x, y *collect.Place) int { return x.VMID - y.VMID })
-	return show.Each(places, func(p *collect.Place) StoppedGuest {
+	places = show.Only(b.places, func(p *inventory.Place) bool {
+		return isDeclarable(p) && slices.Contains(places, p) && !b.awaitsTasks(p)
+	})
+	show.Sort(places, func(x, y *inventory.Place) int { return x.VMID - y.VMID })
+	return show.Each(places, func(p *inventory.Place) StoppedGuest {
 		outdated := show.Only(b.Declared.NoOtherAddresses, func(g profiles.DeclaredGuest) bool {
-			return g.VMID == p.VMID && !slices.ContainsFunc(b.places, func(other *collect.Place) bool { return other != p && mismatch(g, other) == "" })
+			return g.VMID == p.VMID && !slices.ContainsFunc(b.places, func(other *inventory.Place) bool { return other != p && mismatch(g, other) == "" })
 		})
 		return StoppedGuest{Who: p.Who(), Known: b.addressesOf(p), Entry: b.entryFor(p), outdated: show.Texts(outdated)}
 	})
 }
 
 // awaitsTasks reports whether a guest's entry could not be checked, so that a new one would not help.
-func (b *Book) awaitsTasks(p *collect.Place) bool {
+func (b *Book) awaitsTasks(p *inventory.Place) bool {
 	return slices.ContainsFunc(b.Declared.NoOtherAddresses, func(g profiles.DeclaredGuest) bool {
 		return mismatch(g, p) == "" && b.replacement(p, g) == tasksUnread
 	})
@@ -64,7 +66,7 @@ func Declare(profile *profiles.Profile, guests []StoppedGuest) []string {
 	return append(entries, show.Each(guests, func(g StoppedGuest) string { return g.Entry.String() })...)
 }
 
-func (b *Book) addressesOf(p *collect.Place) []netip.Addr {
+func (b *Book) addressesOf(p *inventory.Place) []netip.Addr {
 	subject := holderOf(p, "", parse.GuestNIC{}).Subject
 	return show.Only(b.known(b.s.Profile.PermittedNetworks...), func(a netip.Addr) bool {
 		return slices.ContainsFunc(b.holdersOf(a), func(h model.Holder) bool {
@@ -74,14 +76,16 @@ func (b *Book) addressesOf(p *collect.Place) []netip.Addr {
 }
 
 // isDeclarable is false for a hibernated guest, which wakes up with the lease that it had.
-func isDeclarable(p *collect.Place) bool { return p.Status == model.Stopped && !p.Asleep() }
+func isDeclarable(p *inventory.Place) bool { return p.Status == model.Stopped && !p.Asleep() }
 
 var notInName = regexp.MustCompile(`[^\w.-]`)
 
-func entryName(p *collect.Place) string { return cmp.Or(notInName.ReplaceAllString(p.Name, "_"), "-") }
+func entryName(p *inventory.Place) string {
+	return cmp.Or(notInName.ReplaceAllString(p.Name, "_"), "-")
+}
 
 // networkDevices are those that could give a guest an address.
-func networkDevices(p *collect.Place) []string {
+func networkDevices(p *inventory.Place) []string {
 	devices := show.Each(p.Config.Current.AllNICs(), func(n parse.GuestNIC) string { return strings.ToLower(cmp.Or(n.MAC, n.Key)) })
 	for _, d := range p.Config.Current.Devices {
 		if strings.HasPrefix(d.Key, "hostpci") {
@@ -91,14 +95,14 @@ func networkDevices(p *collect.Place) []string {
 	return devices
 }
 
-func (b *Book) entryFor(p *collect.Place) profiles.DeclaredGuest {
+func (b *Book) entryFor(p *inventory.Place) profiles.DeclaredGuest {
 	now := model.ValueOr(p.In.State.RRD.Guests[p.VMID].Time, b.s.Begun.Unix())
 	at := max(now, model.ValueOr(p.Config.Current.CreatedAt, 0))
 	return profiles.DeclaredGuest{VMID: p.VMID, Name: entryName(p), Devices: networkDevices(p), At: time.Unix(at, 0)}
 }
 
 // mismatch says why a guest's configuration is not the one that was declared, or returns "".
-func mismatch(g profiles.DeclaredGuest, p *collect.Place) string {
+func mismatch(g profiles.DeclaredGuest, p *inventory.Place) string {
 	switch {
 	case g.VMID != p.VMID:
 		return "it has another VMID"
@@ -114,7 +118,7 @@ func mismatch(g profiles.DeclaredGuest, p *collect.Place) string {
 
 // declarationOf reports whether the profile rules out further addresses of a guest. If an entry has its
 // VMID or name but does not apply, notice says why.
-func (b *Book) declarationOf(p *collect.Place) (applies bool, notice string) {
+func (b *Book) declarationOf(p *inventory.Place) (applies bool, notice string) {
 	if !isDeclarable(p) {
 		return false, ""
 	}
@@ -135,16 +139,16 @@ func (b *Book) declarationOf(p *collect.Place) (applies bool, notice string) {
 }
 
 // unchecked returns the guests that could have an address, although nothing shows it.
-func (b *Book) unchecked(v model.AddressView) (guests []*collect.Place, reasons []string) {
-	return b.unreadGuests(v, func(p *collect.Place) bool {
+func (b *Book) unchecked(v model.AddressView) (guests []*inventory.Place, reasons []string) {
+	return b.unreadGuests(v, func(p *inventory.Place) bool {
 		applies, _ := b.declarationOf(p)
 		return !applies
 	})
 }
 
 // ruledOut returns the guests that only their declaration keeps from being unchecked.
-func (b *Book) ruledOut(v model.AddressView) []*collect.Place {
-	guests, _ := b.unreadGuests(v, func(p *collect.Place) bool {
+func (b *Book) ruledOut(v model.AddressView) []*inventory.Place {
+	guests, _ := b.unreadGuests(v, func(p *inventory.Place) bool {
 		applies, _ := b.declarationOf(p)
 		return applies
 	})
@@ -152,7 +156,7 @@ func (b *Book) ruledOut(v model.AddressView) []*collect.Place {
 }
 
 // notices say why the declarations for some guests do not apply.
-func (b *Book) notices(guests []*collect.Place) (all []string) {
+func (b *Book) notices(guests []*inventory.Place) (all []string) {
 	for _, p := range guests {
 		if _, notice := b.declarationOf(p); notice != "" {
 			all = append(all, notice)

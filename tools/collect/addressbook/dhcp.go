@@ -6,11 +6,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/dhcp"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -45,7 +46,7 @@ func (b *Book) addRange(source string, first, last netip.Addr, isLeased bool, of
 }
 
 // readDHCP reserves the ranges, reservations and leases of the servers in some places.
-func (b *Book) readDHCP(places []*collect.DockerPlace) {
+func (b *Book) readDHCP(places []*docker.DockerPlace) {
 	servers, unsearched := b.directory.ReadDHCP(places)
 	for _, server := range servers {
 		for _, r := range server.Ranges {
@@ -74,7 +75,7 @@ func (b *Book) readDHCP(places []*collect.DockerPlace) {
 	for _, u := range unsearched {
 		// Like one without an agent, a VM whose agent is silent is as unknown as the router.
 		if u.Failed && u.Place.Place.Type != "qemu" {
-			b.s.Miss(u.Place.ProblemNode(), collect.Errorf(show.Unsupported, "could not look for DHCP servers: %s", u.Reason))
+			b.s.Miss(u.Place.ProblemNode(), session.Errorf(show.Unsupported, "could not look for DHCP servers: %s", u.Reason))
 			b.unread = append(b.unread, unreadServer{reason: "DHCP servers in " + u.Place.Name() + ": " + u.Reason})
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -92,7 +92,7 @@ func (b *Book) strayLeases(subnet netip.Prefix) (stray []netip.Addr) {
 	return slices.Compact(stray)
 }
 
-func (b *Book) leasesOf(p *collect.Place, subnet netip.Prefix) (leases []netip.Addr) {
+func (b *Book) leasesOf(p *inventory.Place, subnet netip.Prefix) (leases []netip.Addr) {
 	for _, seen := range b.directory.Of(p) {
 		if seen.Source.IsOwn() && !seen.Former && seen.Address.Is4() && subnet.Contains(seen.Address) {
 			leases = append(leases, seen.Address)

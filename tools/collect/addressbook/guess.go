@@ -3,7 +3,7 @@ package addressbook
 import (
 	"net/netip"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 )
 
@@ -49,7 +49,7 @@ func (all guesses) send(b *Book) {
 			g.view = b.probe(g.view)
 		})
 	}
-	collect.Together(probes...)
+	concurrent.Together(probes...)
 }
 
 // probe is [Book.probe], which a guess may have begun.

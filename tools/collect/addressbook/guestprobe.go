@@ -8,9 +8,12 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -34,7 +37,7 @@ type vantage struct {
 // guestVantages lists the vantages of all nodes, the best first. It reads them once.
 func (b *Book) guestVantages() []*vantage {
 	b.findVantages.Do(func() {
-		b.vantages = slices.Concat(collect.Each(b.nodes, b.vantagesOn)...)
+		b.vantages = slices.Concat(concurrent.Each(b.nodes, b.vantagesOn)...)
 		rank := func(v *vantage) int { // a guest does not hear the macvlan containers in it
 			return 2*model.BoolInt(v.fault != "") + model.BoolInt(model.MayRunDocker(v.guest.Config.Current))
 		}
@@ -44,14 +47,14 @@ func (b *Book) guestVantages() []*vantage {
 }
 
 func (b *Book) vantagesOn(n *nodeNet) (found []*vantage) {
-	guests := show.Only(b.places, func(p *collect.Place) bool {
+	guests := show.Only(b.places, func(p *inventory.Place) bool {
 		return p.Type == "lxc" && p.Status == model.Running && p.Node == n.Node && p.In.Name == n.Cluster
 	})
 	if len(guests) == 0 {
 		return nil
 	}
-	namespaces, err := collect.ReadContainerNetworks(b.s.Isolated(), n.entry) // a guest that was not read is no vantage for IPv4
-	if err != nil && !collect.CauseOf(err).IsLimit() {
+	namespaces, err := lxc.ReadNetworks(b.s.Isolated(), n.entry) // a guest that was not read is no vantage for IPv4
+	if err != nil && !session.CauseOf(err).IsLimit() {
 		b.s.Miss(n.Node, err)
 	}
 	for _, p := range guests {
@@ -78,7 +81,7 @@ func connectedSubnets(nic parse.GuestNIC, namespace parse.NetworkNamespace) (sub
 	return subnets
 }
 
-func (b *Book) newVantage(n *nodeNet, p *collect.Place, nic parse.GuestNIC, subnet netip.Prefix, namespace parse.NetworkNamespace) *vantage {
+func (b *Book) newVantage(n *nodeNet, p *inventory.Place, nic parse.GuestNIC, subnet netip.Prefix, namespace parse.NetworkNamespace) *vantage {
 	v := &vantage{
 		prober: prober{s: b.s.Isolated(), node: n, guest: p}, // a failure is not reported, because there is a fallback
 		link: model.Uplink{

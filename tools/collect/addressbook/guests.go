@@ -7,17 +7,19 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // guests takes the addresses from the configurations of a cluster's guests:
 // those that hold now, those that are pending, and, apart, snapshots' and
 // templates'.
-func (b *Book) guests(c *collect.Cluster) {
-	if !c.Has(collect.NeedConfigs) {
+func (b *Book) guests(c *inventory.Cluster) {
+	if !c.Has(inventory.NeedConfigs) {
 		b.miss("configurations of cluster %s could not be read", c.Name)
 	}
 	rows := model.Index(model.Guests(c.View(b.inv), true), func(g *model.Guest) int { return g.VMID })
@@ -26,7 +28,7 @@ func (b *Book) guests(c *collect.Cluster) {
 		row := cmp.Or(rows[cfg.VMID], &model.Guest{
 			VMID: cfg.VMID, Type: cfg.Kind, Node: cfg.Node, Cluster: b.inv.Label(c), Name: show.Clean(cfg.Current.Name), Status: model.Unknown,
 		})
-		p := &collect.Place{Guest: *row, In: c, Config: cfg}
+		p := &inventory.Place{Guest: *row, In: c, Config: cfg}
 		b.machines[p.Who()] = machineName{kind: "guest", name: cmp.Or(p.Name, p.Who()), guest: p}
 		aside := show.If(p.Template, "template")
 		b.settings(p, cfg.Current, aside)
@@ -49,7 +51,7 @@ func (b *Book) guests(c *collect.Cluster) {
 		}
 	}
 	for _, g := range c.State.Guests {
-		if c.Has(collect.NeedConfigs) && c.Config(g.VMID) == nil {
+		if c.Has(inventory.NeedConfigs) && c.Config(g.VMID) == nil {
 			b.miss("the configuration of %s on %s is missing", show.Guest(g.Type, g.VMID, ""), g.Node)
 		}
 	}
@@ -57,7 +59,7 @@ func (b *Book) guests(c *collect.Cluster) {
 
 // holderOf is a guest that has an address on one of its devices, or would have, as a
 // source tells.
-func holderOf(p *collect.Place, source string, n parse.GuestNIC) model.Holder {
+func holderOf(p *inventory.Place, source string, n parse.GuestNIC) model.Holder {
 	h := model.HolderOf(p.Guest, n)
 	h.Source, h.Cluster, h.Detail = source, p.In.Name, show.Join(", ", h.Who+" on "+p.Node, n.Key)
 	return h
@@ -72,7 +74,7 @@ func (b *Book) holdsNow(h model.Holder) bool {
 
 // settings takes the static addresses of one section, and what it needs beside them;
 // aside says that they are not in use now.
-func (b *Book) settings(p *collect.Place, g parse.GuestSettings, aside string) {
+func (b *Book) settings(p *inventory.Place, g parse.GuestSettings, aside string) {
 	needs := func(what string, all ...netip.Addr) {
 		for _, a := range all {
 			if aside == "" {
@@ -125,7 +127,7 @@ func (b *Book) has(p netip.Prefix) {
 
 // tagged takes the addresses that a guest's tags name, as scripts of the community write
 // them: whom a router gives the same address each time still has it when it is stopped.
-func (b *Book) tagged(p *collect.Place) {
+func (b *Book) tagged(p *inventory.Place) {
 	for _, tag := range p.Config.Current.Tags {
 		h := holderOf(p, "config", parse.GuestNIC{})
 		a, err := netip.ParseAddr(tag)
@@ -140,13 +142,13 @@ func (b *Book) tagged(p *collect.Place) {
 // undetermined names the network devices that may hold addresses which no
 // configuration tells. An address by DHCP is none, since its server gives it out anew,
 // but a guest that only sleeps wakes up with the one that it had.
-func (b *Book) undetermined(p *collect.Place) {
+func (b *Book) undetermined(p *inventory.Place) {
 	cfg := p.Config.Current
 	written := slices.ContainsFunc(cfg.Disks, func(d parse.GuestDisk) bool { return d.Kind == parse.DiskCloudInit }) &&
 		!slices.ContainsFunc(cfg.CICustom, func(o parse.Option) bool { return o.Key == "network" })
 	_, unreadable := p.Unreadable()
 	canTell := unreadable == "" || cfg.AgentEnabled()
-	starts := p.Type == "qemu" && p.UptimeS != nil && *p.UptimeS < collect.StartsWithin
+	starts := p.Type == "qemu" && p.UptimeS != nil && *p.UptimeS < session.StartsWithin
 	for _, n := range cfg.AllNICs() {
 		set := n // what sets its address
 		switch {
@@ -158,7 +160,7 @@ func (b *Book) undetermined(p *collect.Place) {
 		modes := []string{set.IPv4Mode, set.IPv6Mode}
 		inside := set.IPv4Mode+set.IPv6Mode == "" || slices.Contains(modes, "manual")
 		leased := slices.Contains(modes, "dhcp") || slices.Contains(modes, "auto")
-		d := &collect.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0}
+		d := &networks.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0}
 		off := p.Status != model.Running || n.LinkDown
 		if inside && (off || starts) || leased && off && p.Asleep() {
 			b.closed = append(b.closed, d)
@@ -172,7 +174,7 @@ func (b *Book) undetermined(p *collect.Place) {
 	}
 	for _, d := range cfg.Devices { // one of the node's own may be a network card
 		if strings.HasPrefix(d.Key, "hostpci") {
-			b.closed = append(b.closed, &collect.DynamicNIC{Place: p, Nic: parse.GuestNIC{Key: d.Key}, Anywhere: true})
+			b.closed = append(b.closed, &networks.DynamicNIC{Place: p, Nic: parse.GuestNIC{Key: d.Key}, Anywhere: true})
 		}
 	}
 	if p.Type == "lxc" && (model.MayRunDocker(cfg) || model.MayNest(cfg) && isNamedForContainers(p) || b.directory.HadRuntime(p)) {
@@ -184,6 +186,6 @@ var containerWord = regexp.MustCompile(`(?i)docker|podman|portainer|dockge|komod
 
 // isNamedForContainers finds the guests in which Docker runs without keyctl. Nesting alone says nothing, because
 // every new LXC guest has it.
-func isNamedForContainers(p *collect.Place) bool {
+func isNamedForContainers(p *inventory.Place) bool {
 	return containerWord.MatchString(p.Name) || slices.ContainsFunc(p.Config.Current.Tags, containerWord.MatchString)
 }

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -14,7 +14,7 @@ import (
 // NewGuests returns a VMID and the network settings for each address that was found free. No cluster of the profile
 // uses those VMIDs.
 func (b *Book) NewGuests(addresses []netip.Addr) (guests []model.NewGuest, firstGap VMIDGap) {
-	taken := slices.Concat(show.Each(b.inv.Clusters, func(c *collect.Cluster) []parse.GuestRef { return c.State.Guests })...)
+	taken := slices.Concat(show.Each(b.inv.Clusters, func(c *inventory.Cluster) []parse.GuestRef { return c.State.Guests })...)
 	for _, a := range addresses {
 		guest, gap := b.newGuest(a, taken)
 		guests, firstGap = append(guests, guest), cmp.Or(firstGap, gap)

@@ -6,25 +6,27 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // readSDN asks for a cluster's SDN, and for the addresses that it has given out, once a call.
-func (b *Book) readSDN(c *collect.Cluster) (config collect.Heard[*parse.SDN], given collect.Heard[[]parse.IPAMEntry]) {
-	collect.Together(
-		func() { config = collect.Tell(b.s, c.Server, "sdn", parse.ParseSDN) },
-		func() { given = collect.Tell(b.s, c.Server, "sdn-ipam", parse.IPAM) },
+func (b *Book) readSDN(c *inventory.Cluster) (config session.Heard[*parse.SDN], given session.Heard[[]parse.IPAMEntry]) {
+	concurrent.Together(
+		func() { config = session.Tell(b.s, c.Server, "sdn", parse.ParseSDN) },
+		func() { given = session.Tell(b.s, c.Server, "sdn-ipam", parse.IPAM) },
 	)
 	return config, given
 }
 
 // sdn takes gateways, ranges and given-out addresses from a cluster's SDN; vnets are its
 // names for VLANs.
-func (b *Book) sdn(c *collect.Cluster) (vnets []parse.Link) {
+func (b *Book) sdn(c *inventory.Cluster) (vnets []parse.Link) {
 	config, given := b.readSDN(c)
 	if !given.Ok || given.Lost {
 		b.miss("SDN allocations of cluster %s could not be read", c.Name)
@@ -68,7 +70,7 @@ func (b *Book) sdn(c *collect.Cluster) (vnets []parse.Link) {
 // A nodeNet is what one node tells of the network.
 type nodeNet struct {
 	model.Wiring
-	entry   *collect.Entry // nil: it cannot be asked
+	entry   *session.Entry // nil: it cannot be asked
 	ip      netip.Addr     // as its cluster knows it
 	routes  []parse.Route
 	uplinks map[string]model.Uplink // by interface, without what depends on the address
@@ -79,22 +81,22 @@ type nodeNet struct {
 
 // read reads one node's addresses, routes, neighbours and mounts, and which addresses
 // stand in its files.
-func (b *Book) read(at collect.Site) *nodeNet {
+func (b *Book) read(at inventory.Site) *nodeNet {
 	n := &nodeNet{Wiring: model.Wiring{Node: at.Node, Cluster: at.Cluster.Name}, uplinks: map[string]model.Uplink{}}
 	if m := at.Cluster.State.Members.Find(at.Node); m != nil {
 		n.ip, _ = netip.ParseAddr(m.IP)
 	}
-	e, why := collect.EntryOf(b.s, at.Cluster, at.Node)
+	e, why := inventory.EntryOf(b.s, at.Cluster, at.Node)
 	if n.entry = e; e == nil {
 		b.miss("the network of node %s: %s", at.Node, why)
 		return n
 	}
-	collect.Together(
+	concurrent.Together(
 		func() { n.Links = netOf(b, n, "addresses", parse.Links) },
 		func() { n.routes = netOf(b, n, "routes", parse.Routes) },
 		func() { n.seen = n.neighbours(netOf(b, n, "neighbours", parse.Neighbours)) },
 		func() { n.named = netOf(b, n, "named-addresses", parse.NamedAddresses) },
-		func() { n.mounts = collect.ReadMounts(b.s, at.Cluster, at.Node) },
+		func() { n.mounts = inventory.ReadMounts(b.s, at.Cluster, at.Node) },
 	)
 	// Only where a VLAN-aware bridge has an address is it asked into which VLAN it puts
 	// the node itself.
@@ -114,7 +116,7 @@ func (b *Book) read(at collect.Site) *nodeNet {
 
 // netOf reads a part of a node's network, without which no address is proven free.
 func netOf[T any](b *Book, n *nodeNet, form string, parser func([]byte) (T, []parse.Note, error)) T {
-	h := collect.Tell(b.s, n.entry, form, parser)
+	h := session.Tell(b.s, n.entry, form, parser)
 	if !h.Ok || h.Lost {
 		b.miss("the network state of node %s could not be read completely", n.Node)
 	}
@@ -203,7 +205,7 @@ func (b *Book) storages(nodes []*nodeNet) {
 		}
 	}
 	for _, c := range b.inv.Clusters {
-		if !c.Has(collect.NeedCluster) {
+		if !c.Has(inventory.NeedCluster) {
 			b.miss("storages of cluster %s could not be read", c.Name)
 			continue
 		}

@@ -8,18 +8,19 @@ import (
 	"strconv"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A prober is a node that pings from its own network namespace, or from that of an LXC guest.
 type prober struct {
-	s     *collect.Session // receives the failures
+	s     *session.Session // receives the failures
 	node  *nodeNet
-	guest *collect.Place // nil for the node's own
+	guest *inventory.Place // nil for the node's own
 }
 
 func (at *prober) name() string {
@@ -40,15 +41,15 @@ func (at *prober) command(id string, values ...string) (string, []string) {
 // ping returns nil and the reason if nothing was sent.
 func (b *Book) ping(at *prober, a netip.Addr) (_ *model.AddressProbe, why string) {
 	switch {
-	case b.probed.Add(1) > collect.MaxProbes:
-		return nil, fmt.Sprintf("a call sends at most %d probes", collect.MaxProbes)
+	case b.probed.Add(1) > session.MaxProbes:
+		return nil, fmt.Sprintf("a call sends at most %d probes", session.MaxProbes)
 	case !b.s.Env.Probes.Take(time.Now()):
-		return nil, fmt.Sprintf("this process has sent %d probes in the last minute", collect.ProbesPerMinute)
+		return nil, fmt.Sprintf("this process has sent %d probes in the last minute", session.ProbesPerMinute)
 	}
 	id, values := at.command("ping", a.String())
 	out, err := at.s.Exec(b.s.Ctx, at.node.entry, id, values...)
 	if err == nil {
-		if bad := collect.Failure(out); bad != nil {
+		if bad := session.Failure(out); bad != nil {
 			// Without a socket, no ping works. A route may deny only this address.
 			if at.guest == nil && bad.Code == show.PermissionDenied && bytes.Contains(out.Stderr, []byte("ping: socket:")) {
 				b.pingDenied.Store(bad)
@@ -59,16 +60,16 @@ func (b *Book) ping(at *prober, a netip.Addr) (_ *model.AddressProbe, why string
 		}
 	}
 	if err == nil && out.Exit != 0 && bytes.Contains(out.Stderr, []byte("ping: ")) { // a firewall of the prober's own: nothing was asked
-		err = collect.Errorf(show.Internal, "ping: %s", collect.FirstLine(out.Stderr))
+		err = session.Errorf(show.Internal, "ping: %s", session.FirstLine(out.Stderr))
 	}
 	if err != nil {
 		if at.guest == nil {
 			b.isUnrecorded.Store(b.s.Env.Recording != "")
-		} else if collect.CauseOf(err).IsLimit() {
+		} else if session.CauseOf(err).IsLimit() {
 			b.probed.Add(-1) // the ping through the router takes its place
 		}
 		at.s.Miss(at.node.Node, err)
-		return nil, "ping could not be run: " + collect.AsError(err).Message
+		return nil, "ping could not be run: " + session.AsError(err).Message
 	}
 	return &model.AddressProbe{Node: at.name(), Answered: out.Exit == 0}, ""
 }
@@ -140,7 +141,7 @@ func (b *Book) pingOn(at *prober, dev string, a netip.Addr, review func(*model.N
 	p.Dev = dev
 	id, values := at.command("neighbours")
 	for waited := time.Duration(0); ; {
-		table, err := collect.Anew(b.s.Ctx, at.s, at.node.entry, id, parse.Neighbours, values)
+		table, err := session.Anew(b.s.Ctx, at.s, at.node.entry, id, parse.Neighbours, values)
 		if err != nil || table.Lost {
 			at.s.Miss(at.node.Node, err)
 			return nil, "the neighbour table could not be read after the probe"

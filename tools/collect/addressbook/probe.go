@@ -8,12 +8,17 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -35,9 +40,9 @@ func (b *Book) askWith(probe func(model.AddressView) model.AddressView, wait tim
 	views := show.Each(addresses, b.view)
 	var found []model.AddressView
 	answered := make(chan struct{})
-	collect.Together(func() {
+	concurrent.Together(func() {
 		defer close(answered)
-		found = collect.Each(views, probe)
+		found = concurrent.Each(views, probe)
 	}, func() {
 		patience := time.After(wait)
 		b.readFromNodes()
@@ -56,7 +61,7 @@ func (b *Book) askWith(probe func(model.AddressView) model.AddressView, wait tim
 	})
 	if found[0].Unprobed != "" {
 		heard, _ := b.heardThere(views[0])
-		b.observe(show.Only(b.guestsOf(heard), func(d *collect.DynamicNIC) bool { return b.told[d.Place.Config] == nil }))
+		b.observe(show.Only(b.guestsOf(heard), func(d *networks.DynamicNIC) bool { return b.told[d.Place.Config] == nil }))
 		b.recall()
 	}
 	return found
@@ -80,7 +85,7 @@ func (b *Book) askOnce(v model.AddressView) {
 // heardThere are the containers that are heard when their network is asked, for their kernel
 // is the node's, which answers for each address that it has; the others, of those that may
 // have the address, must be asked themselves.
-func (b *Book) heardThere(v model.AddressView) (heard, others []*collect.DynamicNIC) {
+func (b *Book) heardThere(v model.AddressView) (heard, others []*networks.DynamicNIC) {
 	for _, d := range b.onSegment(v, b.dynamic) {
 		if d.Place.Type == "lxc" && !d.Anywhere && slices.ContainsFunc(v.Uplinks, func(u model.Uplink) bool {
 			return u.Cut == "" && !u.Second && b.relate(d, u) == model.Same
@@ -103,7 +108,7 @@ func (b *Book) probe(v model.AddressView) model.AddressView {
 	}
 	networks := v.ToAsk()
 	probes, why := make([]*model.AddressProbe, len(networks)), make([]string, len(networks))
-	collect.Parallel(networks, func(i int, u model.Uplink) { probes[i], why[i] = b.probeOn(u, v.Address) })
+	concurrent.Parallel(networks, func(i int, u model.Uplink) { probes[i], why[i] = b.probeOn(u, v.Address) })
 	v.Probes, v.Unprobed, v.At = slices.DeleteFunc(probes, func(p *model.AddressProbe) bool { return p == nil }), cmp.Or(why...), b.s.Now().Unix()
 	v.Seen = slices.DeleteFunc(slices.Clone(v.Seen), func(n model.NeighbourSeen) bool {
 		return slices.ContainsFunc(v.Probes, func(p *model.AddressProbe) bool {
@@ -150,12 +155,12 @@ func (b *Book) learnReply(p *model.AddressProbe, a netip.Addr) {
 
 // askGuests asks running guests, the containers in all that may have some, and the nodes
 // what addresses they have, all at once.
-func (b *Book) askGuests(nics []*collect.DynamicNIC, observe func([]*collect.DynamicNIC)) {
+func (b *Book) askGuests(nics []*networks.DynamicNIC, observe func([]*networks.DynamicNIC)) {
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
-	unsearched := copyPlaces(show.Only(places, func(p *collect.DockerPlace) bool { return p.Place.Type != "lxc" }))
-	collect.Declare(b.s, collect.EarlyInspection, collect.SparingSearch)
-	collect.Together(
+	unsearched := copyPlaces(show.Only(places, func(p *docker.DockerPlace) bool { return p.Place.Type != "lxc" }))
+	docker.Declare(b.s, docker.EarlyInspection, composefiles.SparingSearch)
+	concurrent.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },
 		func() { observe(guests) },
@@ -169,20 +174,20 @@ func (b *Book) askGuests(nics []*collect.DynamicNIC, observe func([]*collect.Dyn
 // guestsOf are the guests of nics, of which as many are asked as a call may. VMs come
 // first: with one that is not asked, nobody knows the containers in it either, and a
 // stopped one answers no ping.
-func (b *Book) guestsOf(nics []*collect.DynamicNIC) []*collect.DynamicNIC {
-	var out []*collect.DynamicNIC
-	known := map[*collect.Place]bool{}
+func (b *Book) guestsOf(nics []*networks.DynamicNIC) []*networks.DynamicNIC {
+	var out []*networks.DynamicNIC
+	known := map[*inventory.Place]bool{}
 	for _, kind := range []string{"qemu", "lxc"} {
 		for _, d := range nics {
 			switch {
 			case d.Place.Type != kind || known[d.Place]:
 				continue
-			case len(out) < collect.MaxObserved:
+			case len(out) < networks.MaxObserved:
 				out = append(out, d)
 			default:
-				b.notHeard(unheardGuest{who: d.Place.Who(), reason: fmt.Sprintf("not queried (limit: %d guests per call)", collect.MaxObserved)})
+				b.notHeard(unheardGuest{who: d.Place.Who(), reason: fmt.Sprintf("not queried (limit: %d guests per call)", networks.MaxObserved)})
 				if hasAgent(d) {
-					b.miss("%s was not queried for its containers (limit: %d guests per call)", d.Place.Who(), collect.MaxObserved)
+					b.miss("%s was not queried for its containers (limit: %d guests per call)", d.Place.Who(), networks.MaxObserved)
 				}
 			}
 			known[d.Place] = true
@@ -192,17 +197,17 @@ func (b *Book) guestsOf(nics []*collect.DynamicNIC) []*collect.DynamicNIC {
 }
 
 // hasAgent reports whether the guest is a VM whose agent can be asked.
-func hasAgent(d *collect.DynamicNIC) bool {
+func hasAgent(d *networks.DynamicNIC) bool {
 	_, not := d.Place.Unreadable()
 	return d.Place.Type == "qemu" && not == ""
 }
 
 // observeAfterSearch leaves a small node's CPU to the search of a VM, for which further reads wait. Nothing
 // waits for the VM's interfaces, and they still arrive before a silent address's ping has ended.
-func (b *Book) observeAfterSearch(guests []*collect.DynamicNIC) {
-	collect.Parallel(guests, func(i int, d *collect.DynamicNIC) {
+func (b *Book) observeAfterSearch(guests []*networks.DynamicNIC) {
+	concurrent.Parallel(guests, func(i int, d *networks.DynamicNIC) {
 		if hasAgent(d) {
-			query := workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, collect.NewDockerPlace(d.Place))}
+			query := workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, docker.NewDockerPlace(d.Place))}
 			_, _ = query.Runtimes() // ReadContainers reports a failure
 		}
 		b.observe(guests[i : i+1])
@@ -210,11 +215,11 @@ func (b *Book) observeAfterSearch(guests []*collect.DynamicNIC) {
 }
 
 // observe asks guests what addresses they have.
-func (b *Book) observe(guests []*collect.DynamicNIC) {
-	collect.Parallel(guests, func(_ int, d *collect.DynamicNIC) {
+func (b *Book) observe(guests []*networks.DynamicNIC) {
+	concurrent.Parallel(guests, func(_ int, d *networks.DynamicNIC) {
 		found, err := b.directory.ReadInterfaces(b.s, d.Place)
 		if err != nil {
-			b.notHeard(unheardGuest{who: d.Place.Who(), reason: collect.AsError(err).Message})
+			b.notHeard(unheardGuest{who: d.Place.Who(), reason: session.AsError(err).Message})
 		}
 		b.mu.Lock()
 		b.told[d.Place.Config] = found
@@ -229,7 +234,7 @@ func (b *Book) observe(guests []*collect.DynamicNIC) {
 
 // holdersIn are the addresses that a guest told, each on the network of the device with its
 // MAC. What is on none of them, as a bridge of Docker, is the guest's own business.
-func holdersIn(p *collect.Place, found []parse.GuestInterface) (out []model.Holder) {
+func holdersIn(p *inventory.Place, found []parse.GuestInterface) (out []model.Holder) {
 	with := map[string]int{}
 	for _, i := range found {
 		with[i.MAC]++

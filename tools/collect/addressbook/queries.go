@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -61,12 +64,12 @@ func (b *Book) Rows(networks ...netip.Prefix) []model.AddressRow {
 func (b *Book) Gaps() []string {
 	_, stopped := b.unchecked(model.AddressView{})
 	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.unreadRecords, b.missingIn(b.s.Profile.PermittedNetworks...), describeUnheard(b.unheard), stopped)
-	unread := show.Only(b.dynamic, func(d *collect.DynamicNIC) bool { return !b.observed && !b.directory.IsRead(d.Place) })
-	unread = slices.CompactFunc(unread, func(x, y *collect.DynamicNIC) bool { return x.Place == y.Place })
+	unread := show.Only(b.dynamic, func(d *networks.DynamicNIC) bool { return !b.observed && !b.directory.IsRead(d.Place) })
+	unread = slices.CompactFunc(unread, func(x, y *networks.DynamicNIC) bool { return x.Place == y.Place })
 	for some := range slices.Chunk(unread, guestsPerLine) {
-		who := strings.Join(show.Each(some, func(d *collect.DynamicNIC) string { return d.Place.Who() }), ", ")
+		who := strings.Join(show.Each(some, func(d *networks.DynamicNIC) string { return d.Place.Who() }), ", ")
 		if len(some) == 1 {
-			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", who, collect.ModeText(some[0].Nic)))
+			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", who, networks.ModeText(some[0].Nic)))
 		} else {
 			gaps = append(gaps, who+" may have more addresses")
 		}
@@ -91,17 +94,17 @@ func (b *Book) unaskedRuntimes() (names []string) {
 }
 
 // runsContainers sends no command beyond those of the search for DHCP servers, which reports a failure.
-func (b *Book) runsContainers(p *collect.DockerPlace) bool {
+func (b *Book) runsContainers(p *docker.DockerPlace) bool {
 	if p.Reach() != nil {
 		return false
 	}
-	runtimes, _ := collect.ReadRuntimes(b.s.Isolated(), p.Machine)
+	runtimes, _ := guestos.ReadRuntimes(b.s.Isolated(), p.Machine)
 	return runtimes.Docker == parse.Present || runtimes.Podman == parse.Present
 }
 
 // Facts returns, for each cluster, the input of the address checks.
 func (b *Book) Facts() []model.AuditFacts {
-	return show.Each(b.inv.Clusters, func(c *collect.Cluster) model.AuditFacts {
+	return show.Each(b.inv.Clusters, func(c *inventory.Cluster) model.AuditFacts {
 		facts := model.AuditFacts{Name: b.inv.Label(c), Nodes: map[string]model.AuditNode{}}
 		for _, p := range b.inv.Places(c) {
 			if p.Config != nil {
@@ -124,7 +127,7 @@ func (b *Book) Facts() []model.AuditFacts {
 // A machineName is the kind ("guest" or "node") and plain name of an address's owner.
 type machineName struct {
 	kind, name string
-	guest      *collect.Place // nil for a node
+	guest      *inventory.Place // nil for a node
 }
 
 // Usage lists the addresses of a network that are taken, without sending a probe.

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -24,7 +26,7 @@ const (
 // readFromNodes reads what needs no Perl, once.
 func (b *Book) readFromNodes() {
 	b.fromNodes.Do(func() {
-		collect.Together(func() { b.directory.ReadFromNodes(b.places) }, func() { b.readDHCP(guestaddresses.RunningLXC(b.inv)) })
+		concurrent.Together(func() { b.directory.ReadFromNodes(b.places) }, func() { b.readDHCP(guestaddresses.RunningLXC(b.inv)) })
 		b.recall()
 	})
 }
@@ -90,12 +92,12 @@ func (b *Book) withLastUse(v model.AddressView) []model.Holder {
 // rememberInProcess keeps sightings in memory if the address directory is not saved to disk.
 func (b *Book) rememberInProcess(holders []model.Holder) {
 	if !b.directory.IsKept() {
-		collect.SightingsOf(b.s.Fleet).Remember(b.s.Begun, holders)
+		networks.SightingsOf(b.s.Fleet).Remember(b.s.Begun, holders)
 	}
 }
 
 // nicOf returns the device that has an address, or an empty one.
-func nicOf(p *collect.Place, seen guestaddresses.Sighting) parse.GuestNIC {
+func nicOf(p *inventory.Place, seen guestaddresses.Sighting) parse.GuestNIC {
 	nics := p.Config.Current.AllNICs()
 	for _, nic := range nics {
 		if seen.Source.IsOwn() && (len(nics) == 1 || strings.EqualFold(nic.MAC, seen.MAC)) {
@@ -106,16 +108,16 @@ func nicOf(p *collect.Place, seen guestaddresses.Sighting) parse.GuestNIC {
 }
 
 // unreadGuests returns those of the wanted guests that cannot answer a probe, and were not read during their last run.
-func (b *Book) unreadGuests(v model.AddressView, isWanted func(*collect.Place) bool) (guests []*collect.Place, reasons []string) {
-	lacksContainers := func(p *collect.Place) bool {
+func (b *Book) unreadGuests(v model.AddressView, isWanted func(*inventory.Place) bool) (guests []*inventory.Place, reasons []string) {
+	lacksContainers := func(p *inventory.Place) bool {
 		return !b.directory.ReadInLastRun(p, guestaddresses.Containers, parse.GuestNIC{})
 	}
-	nics := show.Only(b.onSegment(v, b.closed), func(d *collect.DynamicNIC) bool {
+	nics := show.Only(b.onSegment(v, b.closed), func(d *networks.DynamicNIC) bool {
 		return isWanted(d.Place) &&
 			(!b.directory.ReadInLastRun(d.Place, guestaddresses.FamilyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place))
 	})
-	guests = slices.Compact(show.Each(nics, func(d *collect.DynamicNIC) *collect.Place { return d.Place }))
-	reasons = collect.StoppedText(nics)
+	guests = slices.Compact(show.Each(nics, func(d *networks.DynamicNIC) *inventory.Place { return d.Place }))
+	reasons = networks.StoppedText(nics)
 	for _, p := range show.Only(show.Only(b.dockerOff, isWanted), lacksContainers) {
 		if !slices.Contains(guests, p) && b.isAttached(p, v) {
 			guests = append(guests, p)
@@ -127,9 +129,9 @@ func (b *Book) unreadGuests(v model.AddressView, isWanted func(*collect.Place) b
 
 // isAttached reports whether a guest has a device on the network of an address, or had containers
 // there, as it can through a VLAN of its own.
-func (b *Book) isAttached(p *collect.Place, v model.AddressView) bool {
-	nics := show.Each(p.Config.Current.AllNICs(), func(n parse.GuestNIC) *collect.DynamicNIC {
-		return &collect.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0 || n.Bridge == ""}
+func (b *Book) isAttached(p *inventory.Place, v model.AddressView) bool {
+	nics := show.Each(p.Config.Current.AllNICs(), func(n parse.GuestNIC) *networks.DynamicNIC {
+		return &networks.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0 || n.Bridge == ""}
 	})
 	return len(b.onSegment(v, nics)) > 0 || slices.ContainsFunc(b.directory.Of(p), func(seen guestaddresses.Sighting) bool {
 		return (seen.Source == guestaddresses.Containers || seen.Source == guestaddresses.Networks) && b.subnetOf(v.Address).Contains(seen.Address)
@@ -137,7 +139,7 @@ func (b *Book) isAttached(p *collect.Place, v model.AddressView) bool {
 }
 
 // doubtAbout names guests in one sentence. It returns "" unless they are all stopped.
-func doubtAbout(guests []*collect.Place) string {
+func doubtAbout(guests []*inventory.Place) string {
 	kind := show.Either(guests[0].Type == "qemu", "VM", "container")
 	for _, p := range guests {
 		if p.Status != model.Stopped {
@@ -155,9 +157,9 @@ func doubtAbout(guests []*collect.Place) string {
 	return subject + " could have it: " + namesOf(guests) + "."
 }
 
-func namesOf(guests []*collect.Place) string {
+func namesOf(guests []*inventory.Place) string {
 	const mostNamed = 8
-	names := show.Each(guests, func(p *collect.Place) string { return show.ID(p.Name) })
+	names := show.Each(guests, func(p *inventory.Place) string { return show.ID(p.Name) })
 	if last := len(names) - 1; last > 0 && last < mostNamed {
 		return strings.Join(names[:last], ", ") + " and " + names[last]
 	}

@@ -5,11 +5,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
 	"pvelens/tools/model/stackstate"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -48,7 +49,7 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 // doubtStackFiles notes the fixed addresses that could not be read.
 func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Unanswered != nil {
-		b.miss("the Compose files in %s: %s; try again", r.Name(), collect.AsError(r.Unanswered).Message)
+		b.miss("the Compose files in %s: %s; try again", r.Name(), session.AsError(r.Unanswered).Message)
 	}
 	const value = "a fixed address"
 	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
@@ -66,7 +67,7 @@ func (b *Book) missWithin(r stackread.Runtime, scope stackstate.Scope, doubt str
 		b.miss("%s", doubt)
 		return
 	}
-	networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: collect.WithFallback(b.s, r.DockerPlace)}) // surveyRuntimes reports a failure
+	networks, _ := guestaddresses.DockerNetworks(workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, r.DockerPlace)}) // surveyRuntimes reports a failure
 	for _, network := range networks {
 		for _, subnet := range network.Subnets {
 			isPublic := subnet.Addr().Is4() && !subnet.Addr().IsPrivate()

@@ -4,10 +4,12 @@ import (
 	"slices"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/declarations"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // Why an entry of no_other_addresses does not apply, although the guest's configuration matches it.
@@ -21,16 +23,16 @@ const (
 var replacingTasks = []string{"create", "restore", "rollback", "destroy"}
 
 // replacement says why a guest may have other disks than when it was declared, or returns "".
-func (b *Book) replacement(p *collect.Place, g profiles.DeclaredGuest) string {
+func (b *Book) replacement(p *inventory.Place, g profiles.DeclaredGuest) string {
 	type key struct {
-		guest *collect.Place
+		guest *inventory.Place
 		entry string
 	}
-	why, _ := collect.Once(b.s, key{p, g.String()}, func() (string, error) { return b.searchTasks(p, g), nil })
+	why, _ := session.Once(b.s, key{p, g.String()}, func() (string, error) { return b.searchTasks(p, g), nil })
 	return why
 }
 
-func (b *Book) searchTasks(p *collect.Place, g profiles.DeclaredGuest) string {
+func (b *Book) searchTasks(p *inventory.Place, g profiles.DeclaredGuest) string {
 	known := declarations.Load(b.s, g)
 	if known.IsReplaced {
 		return wasReplaced
@@ -39,19 +41,19 @@ func (b *Book) searchTasks(p *collect.Place, g profiles.DeclaredGuest) string {
 		return task.Start > g.At.Unix() && model.ValueOr(task.VMID, 0) == p.VMID && slices.Contains(replacingTasks, model.TaskAction(task.Type))
 	}
 	nodes := p.In.Nodes() // it may have been replaced on another, and then migrated
-	logs := collect.Each(nodes, func(name string) collect.Heard[parse.TaskLog] {
+	logs := concurrent.Each(nodes, func(name string) session.Heard[parse.TaskLog] {
 		node, err := p.In.At(name)
 		if err != nil {
-			return collect.Heard[parse.TaskLog]{Ok: name != p.Node} // a node that is off is missing from every answer anyway
+			return session.Heard[parse.TaskLog]{Ok: name != p.Node} // a node that is off is missing from every answer anyway
 		}
-		return collect.ReadTasks(b.s.Isolated(), node)
+		return inventory.ReadTasks(b.s.Isolated(), node)
 	})
 	own := slices.Index(nodes, p.Node)
 	switch {
-	case slices.ContainsFunc(logs, func(log collect.Heard[parse.TaskLog]) bool { return slices.ContainsFunc(log.Value.Tasks, replaces) }):
+	case slices.ContainsFunc(logs, func(log session.Heard[parse.TaskLog]) bool { return slices.ContainsFunc(log.Value.Tasks, replaces) }):
 		declarations.Save(b.s, g, declarations.State{IsReplaced: true})
 		return wasReplaced
-	case own < 0, slices.ContainsFunc(logs, func(log collect.Heard[parse.TaskLog]) bool { return !log.Ok || log.Lost }):
+	case own < 0, slices.ContainsFunc(logs, func(log session.Heard[parse.TaskLog]) bool { return !log.Ok || log.Lost }):
 		return tasksUnread
 	}
 	since := max(g.At.Unix(), known.CheckedUntil)

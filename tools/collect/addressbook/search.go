@@ -6,10 +6,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -35,7 +37,7 @@ const mostGuesses = 4
 func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count int) (out SearchResult) {
 	defer b.directory.Save()
 	early := b.guess(network, first, last, count)
-	collect.Together(func() { early.send(b) }, func() { out = b.search(network, first, last, count, early) })
+	concurrent.Together(func() { early.send(b) }, func() { out = b.search(network, first, last, count, early) })
 	return out
 }
 
@@ -68,7 +70,7 @@ func (b *Book) search(network netip.Prefix, first, last netip.Addr, count int, e
 			}
 			out.Items = append(out.Items, c)
 		}
-		b.s.Progress(len(out.Items), collect.MaxProbes, "%s", network)
+		b.s.Progress(len(out.Items), session.MaxProbes, "%s", network)
 		if found < count {
 			if out.Reason = b.reasonToStop(queue, isRanked, out.Items); out.Reason != "" {
 				if len(queue) == 0 && last.IsValid() {
@@ -158,8 +160,8 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 		return "no address here can be proven free: " + b.pingDenied.Load().Message
 	case len(items) > 0 && !b.canProbe(queue[0]):
 		return "no address here can be proven free: " + items[len(items)-1].Reason
-	case b.probed.Load() >= collect.MaxProbes, b.probesLeft(queue[0], len(items)) <= 0:
-		return fmt.Sprintf("reached the limit of %d probes per call; %s", collect.MaxProbes, next)
+	case b.probed.Load() >= session.MaxProbes, b.probesLeft(queue[0], len(items)) <= 0:
+		return fmt.Sprintf("reached the limit of %d probes per call; %s", session.MaxProbes, next)
 	}
 	return ""
 }
@@ -168,9 +170,9 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 // kept for its gateway.
 func (b *Book) probesLeft(next netip.Addr, listed int) int {
 	if len(b.uplinks(next)) == 0 && !b.reserved("node", next) && len(b.vantagesFor(next)) > 0 {
-		return collect.MaxProbes - max(listed, int(b.probed.Load()), 1)
+		return session.MaxProbes - max(listed, int(b.probed.Load()), 1)
 	}
-	return collect.MaxProbes - listed
+	return session.MaxProbes - listed
 }
 
 func (b *Book) canProbe(a netip.Addr) bool {
@@ -195,7 +197,7 @@ func (b *Book) MainNetwork(networks []netip.Prefix) netip.Prefix {
 		isOn := func(s model.Segment) bool {
 			return slices.ContainsFunc(own, func(u model.Uplink) bool { return s.Same(u.Segment) })
 		}
-		guests := show.Only(b.places, func(p *collect.Place) bool {
+		guests := show.Only(b.places, func(p *inventory.Place) bool {
 			return slices.ContainsFunc(show.Each(p.Config.Current.AllNICs(), model.SegmentOf), isOn)
 		})
 		return []int{model.BoolInt(b.On != nil && isOn(*b.On)), model.BoolInt(network.Addr().Is4()), len(guests), len(b.known(network))}

@@ -3,10 +3,12 @@ package addressbook
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -18,11 +20,11 @@ type VMIDGap struct {
 }
 
 // ReadVMIDRules lets [Book.NewGuests] answer without a further round trip.
-func (b *Book) ReadVMIDRules() { collect.Each(b.inv.Clusters, b.vmidRules) }
+func (b *Book) ReadVMIDRules() { concurrent.Each(b.inv.Clusters, b.vmidRules) }
 
 // vmidRules reports no failure, which says nothing about an address.
-func (b *Book) vmidRules(c *collect.Cluster) collect.Heard[parse.VMIDRules] {
-	return collect.Tell(b.s.Isolated(), c.Server, "vmid-rules", parse.ParseVMIDRules)
+func (b *Book) vmidRules(c *inventory.Cluster) session.Heard[parse.VMIDRules] {
+	return session.Tell(b.s.Isolated(), c.Server, "vmid-rules", parse.ParseVMIDRules)
 }
 
 // nextVMID returns one that is not taken, and that each cluster with one of the links accepts.

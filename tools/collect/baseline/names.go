@@ -3,15 +3,15 @@ package baseline
 import (
 	"maps"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/normal"
+	"pvelens/tools/session"
 	"pvelens/tools/userinput"
 )
 
 // rememberNames keeps the names of services and sites for the shell's completion. The baseline also has
 // those that have stopped, which are the ones that their owner asks about. b may be nil.
-func rememberNames(s *collect.Session, b *normal.Baseline) {
+func rememberNames(s *session.Session, b *normal.Baseline) {
 	if b == nil || !s.Env.Uncut {
 		return
 	}

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/history"
 	"pvelens/tools/history/statefile"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -30,17 +30,17 @@ const (
 	lockWait    = 2 * time.Second
 )
 
-func path(s *collect.Session, name string) string { return filepath.Join(s.History, "addresses", name) }
+func path(s *session.Session, name string) string { return filepath.Join(s.History, "addresses", name) }
 
 // Load returns the zero value if nothing is stored. An entry then needs a log that reaches back to its own time.
-func Load(s *collect.Session, entry profiles.DeclaredGuest) State {
+func Load(s *session.Session, entry profiles.DeclaredGuest) State {
 	if !baseline.Kept(s) {
 		return State{}
 	}
 	return loadAll(s)[entry.String()]
 }
 
-func loadAll(s *collect.Session) (all map[string]State) {
+func loadAll(s *session.Session) (all map[string]State) {
 	if statefile.ReadJSON(path(s, fileName), largestFile, &all) != nil || all == nil {
 		return map[string]State{}
 	}
@@ -48,16 +48,16 @@ func loadAll(s *collect.Session) (all map[string]State) {
 }
 
 // Save adds to what is stored about an entry. A failure is noted, and leaves the result complete.
-func Save(s *collect.Session, entry profiles.DeclaredGuest, state State) {
+func Save(s *session.Session, entry profiles.DeclaredGuest, state State) {
 	if !baseline.Kept(s) {
 		return
 	}
 	if err := write(s, entry.String(), state); err != nil {
-		s.Note("", collect.Errorf(show.Config, "cannot remember what the task log says about no_other_addresses: %s", err).WithCause(show.CauseStateUnsaved))
+		s.Note("", session.Errorf(show.Config, "cannot remember what the task log says about no_other_addresses: %s", err).WithCause(show.CauseStateUnsaved))
 	}
 }
 
-func write(s *collect.Session, entry string, state State) error {
+func write(s *session.Session, entry string, state State) error {
 	profile, err := s.CurrentProfile()
 	if err != nil {
 		return err

@@ -3,24 +3,27 @@ package deps
 import (
 	"net/netip"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // Collect builds the graph of the hosts, which should be all of the profile's. It starts no Perl.
 // What it cannot read only makes the graph smaller.
-func Collect(s *collect.Session, inv *collect.Inventory, hosts []services.Host) Graph {
+func Collect(s *session.Session, inv *inventory.Inventory, hosts []services.Host) Graph {
 	return graphOf(s, inv, hosts, true)
 }
 
 // CollectWithoutResolvers sends no command, and so knows only the DNS servers in the guests' configurations.
-func CollectWithoutResolvers(s *collect.Session, inv *collect.Inventory, hosts []services.Host) Graph {
+func CollectWithoutResolvers(s *session.Session, inv *inventory.Inventory, hosts []services.Host) Graph {
 	return graphOf(s, inv, hosts, false)
 }
 
-func graphOf(s *collect.Session, inv *collect.Inventory, hosts []services.Host, readsResolvers bool) Graph {
+func graphOf(s *session.Session, inv *inventory.Inventory, hosts []services.Host, readsResolvers bool) Graph {
 	facts := Facts{
 		Hosts:     hosts,
 		Devices:   s.Profile.Devices,
@@ -45,9 +48,9 @@ func graphOf(s *collect.Session, inv *collect.Inventory, hosts []services.Host, 
 		if c.Cluster != nil {
 			facts.Storages[inv.Label(c)] = c.Cluster.Storages
 		}
-		resolvers := collect.By(c.Nodes(), func(node string) (byVMID map[int]parse.Resolvers) {
+		resolvers := concurrent.By(c.Nodes(), func(node string) (byVMID map[int]parse.Resolvers) {
 			if e, err := c.At(node); err == nil && readsResolvers {
-				byVMID, _ = collect.ReadResolvers(quiet, e)
+				byVMID, _ = lxc.ReadResolvers(quiet, e)
 			}
 			return byVMID
 		})

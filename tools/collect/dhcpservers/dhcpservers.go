@@ -7,8 +7,11 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/parse/dhcp"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -18,7 +21,7 @@ type Server struct {
 	Program string
 	// Who names it with its machine, as in "Pi-hole in CT 105 (dns)".
 	Who   string
-	Place *collect.DockerPlace
+	Place *docker.DockerPlace
 	// Addresses are the IPv4 addresses of its machine.
 	Addresses []netip.Addr
 	dhcp.Allocations
@@ -31,18 +34,18 @@ type Server struct {
 
 // Unsearched is a running machine whose ports could not all be read, so that it may have a server.
 type Unsearched struct {
-	Place  *collect.DockerPlace
+	Place  *docker.DockerPlace
 	Reason string
 	// Failed is false for a known limit, such as a VM without an agent.
 	Failed bool
 }
 
 // Find returns the servers in the places that run. It changes no place and records no problem.
-// Beyond the survey that [collect.ReadContainers] makes too, only a server in a VM starts Perl.
-func Find(s *collect.Session, places []*collect.DockerPlace) (servers []Server, unsearched []Unsearched) {
+// Beyond the survey that [docker.ReadContainers] makes too, only a server in a VM starts Perl.
+func Find(s *session.Session, places []*docker.DockerPlace) (servers []Server, unsearched []Unsearched) {
 	s = s.ForCheck().Isolated()
 	found, errs := make([][]Server, len(places)), make([]error, len(places))
-	collect.Parallel(places, func(i int, p *collect.DockerPlace) {
+	concurrent.Parallel(places, func(i int, p *docker.DockerPlace) {
 		if p.Off() {
 			return
 		}
@@ -52,7 +55,7 @@ func Find(s *collect.Session, places []*collect.DockerPlace) (servers []Server, 
 	})
 	for i, err := range errs {
 		if err != nil {
-			unsearched = append(unsearched, Unsearched{places[i], collect.AsError(err).Message, !collect.CauseOf(err).IsLimit()})
+			unsearched = append(unsearched, Unsearched{places[i], session.AsError(err).Message, !session.CauseOf(err).IsLimit()})
 		}
 	}
 	return slices.Concat(found...), unsearched
@@ -83,17 +86,17 @@ func (m *machine) servers() (all []Server) {
 		case !isKnown:
 			server.Unread = "only dnsmasq, Pi-hole, AdGuard Home and Kea can be read"
 		case i >= withDHCP:
-			out, err := collect.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
-			if collect.CauseOf(err) == show.CauseNotRecorded {
+			out, err := networks.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
+			if session.CauseOf(err) == show.CauseNotRecorded {
 				continue
 			}
 			if server.OnlyDNS, server.Allocations = true, program.ReadRecords(out); err != nil {
-				server.UnreadRecords, server.RecordsFailed = collect.AsError(err).Message, !collect.CauseOf(err).IsLimit()
+				server.UnreadRecords, server.RecordsFailed = session.AsError(err).Message, !session.CauseOf(err).IsLimit()
 			}
 		default:
-			out, err := collect.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
+			out, err := networks.ReadDHCPFiles(m.s, m.entry, m.guest, pid, program.Format)
 			if server.Allocations, server.Unread = program.Read(out, m.s.Judged); err != nil {
-				server.Unread = collect.AsError(err).Message
+				server.Unread = session.AsError(err).Message
 			}
 		}
 		server.sanitise()

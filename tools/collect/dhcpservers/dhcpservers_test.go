@@ -12,7 +12,9 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/dhcpservers"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -21,9 +23,9 @@ import (
 // find also returns the Perl commands that Find adds to the query of the container runtimes.
 func find(t *testing.T, sc fixtures.Scenario, spoil fixtures.Spoil) (servers []dhcpservers.Server, unsearched []dhcpservers.Unsearched, perl int) {
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: spoil})
-	harness.InSession(t, env, func(s *collect.Session) error {
+	harness.InSession(t, env, func(s *session.Session) error {
 		places, _, err := collect.FindDockerPlaces(s, "", "")
-		collect.ReadContainers(s, places)
+		docker.ReadContainers(s, places)
 		before := len(harness.PerlCommands(t, env))
 		servers, unsearched = dhcpservers.Find(s, places)
 		perl = len(harness.PerlCommands(t, env)) - before

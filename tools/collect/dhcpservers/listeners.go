@@ -6,19 +6,24 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A machine is a guest or a Docker host, with the sockets of its containers.
 type machine struct {
-	s     *collect.Session
-	place *collect.DockerPlace
-	entry *collect.Entry
-	guest *collect.Place // nil if it is read as a Docker host
+	s     *session.Session
+	place *docker.DockerPlace
+	entry *session.Entry
+	guest *inventory.Place // nil if it is read as a Docker host
 
 	addresses []netip.Addr
 	sockets   []procfs.Socket
@@ -31,51 +36,51 @@ func (m *machine) search() (err error) {
 	if guest == nil {
 		return m.searchHost(m.place.Entry)
 	}
-	if host := collect.FindFallbackHost(m.s, guest); host != nil {
+	if host := docker.FindFallbackHost(m.s, guest); host != nil {
 		return m.searchHost(host)
 	}
-	own := collect.NewDockerPlace(guest)
+	own := docker.NewDockerPlace(guest)
 	if err := own.Reach(); err != nil {
 		return err
 	}
 	if m.entry, m.guest = own.Entry, guest; guest.Type == "lxc" {
 		return m.searchLXC(own)
 	}
-	snapshot, err := collect.ReadVMSurvey(m.s, m.entry, guest)
+	snapshot, err := vm.ReadSurvey(m.s, m.entry, guest)
 	if err != nil {
 		return err
 	}
 	return cmp.Or(m.useSnapshot(snapshot), snapshot.ContainersErr)
 }
 
-func (m *machine) searchHost(e *collect.Entry) error {
+func (m *machine) searchHost(e *session.Entry) error {
 	m.entry = e
-	snapshot, err := collect.Hear(m.s, e, "host-processes", procfs.Parse)
+	snapshot, err := session.Hear(m.s, e, "host-processes", procfs.Parse)
 	if err != nil {
 		return err
 	}
 	if len(snapshot.Processes) == 0 {
-		return collect.NotInspectable("", "its grep cannot search /proc, as with BusyBox")
+		return session.NotInspectable("", "its grep cannot search /proc, as with BusyBox")
 	}
 	return cmp.Or(m.useSnapshot(snapshot), m.searchContainers())
 }
 
-type processesKey struct{ node *collect.Entry }
+type processesKey struct{ node *session.Entry }
 
 // searchLXC reads the node's processes, which costs most, only for a server or a container runtime.
-func (m *machine) searchLXC(p *collect.DockerPlace) error {
+func (m *machine) searchLXC(p *docker.DockerPlace) error {
 	vmid := m.guest.VMID
-	networks, err := collect.ReadSockets(m.s, m.entry)
-	if err = cmp.Or(collect.ErrorFor(vmid, err), m.useOwnNetwork(networks[vmid])); err != nil {
+	networks, err := lxc.ReadSockets(m.s, m.entry)
+	if err = cmp.Or(lxc.ErrorFor(vmid, err), m.useOwnNetwork(networks[vmid])); err != nil {
 		return err
 	}
-	runtimes, err := collect.ReadRuntimes(m.s, p.Machine)
+	runtimes, err := guestos.ReadRuntimes(m.s, p.Machine)
 	hasServer := slices.ContainsFunc(m.sockets, servesDHCP) || slices.ContainsFunc(m.sockets, servesDNS)
 	if runtimes.Docker != parse.Present && runtimes.Podman != parse.Present && !hasServer {
 		return err
 	}
-	byVMID, err := collect.Once(m.s, processesKey{m.entry}, func() (map[int]map[procfs.PID]procfs.Process, error) {
-		snapshot, err := collect.Hear(m.s, m.entry, "processes", procfs.Parse)
+	byVMID, err := session.Once(m.s, processesKey{m.entry}, func() (map[int]map[procfs.PID]procfs.Process, error) {
+		snapshot, err := session.Hear(m.s, m.entry, "processes", procfs.Parse)
 		return services.ByContainer(snapshot.Processes), err
 	})
 	m.processes = byVMID[vmid]
@@ -90,7 +95,7 @@ func (m *machine) searchContainers() error {
 			first[id] = cmp.Or(first[id], pid)
 		}
 	}
-	networks, err := collect.ReadContainerSockets(m.s, m.entry, slices.Sorted(maps.Values(first)))
+	networks, err := lxc.ReadContainerSockets(m.s, m.entry, slices.Sorted(maps.Values(first)))
 	return cmp.Or(err, m.useNetworks(networks))
 }
 
@@ -108,7 +113,7 @@ func (m *machine) useSnapshot(snapshot procfs.Snapshot) error {
 
 func (m *machine) useOwnNetwork(network *procfs.Network) error {
 	if !network.HasTables() {
-		return collect.Errorf(show.Unsupported, "its socket tables could not be read")
+		return session.Errorf(show.Unsupported, "its socket tables could not be read")
 	}
 	m.addresses = network.Addresses
 	return m.useNetworks(map[procfs.PID]*procfs.Network{procfs.OwnNamespace: network})
@@ -117,7 +122,7 @@ func (m *machine) useOwnNetwork(network *procfs.Network) error {
 func (m *machine) useNetworks(networks map[procfs.PID]*procfs.Network) (err error) {
 	for _, network := range networks {
 		if m.sockets = append(m.sockets, network.Sockets...); network.Oversized {
-			err = collect.Errorf(show.Unsupported, "a socket table is too large")
+			err = session.Errorf(show.Unsupported, "a socket table is too large")
 		}
 	}
 	return err

@@ -4,9 +4,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/model"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 )
 
 // A Port is the UDP port on which DHCP servers and relays listen.
@@ -30,14 +33,14 @@ func (p Port) isOpen(s procfs.Socket) bool {
 }
 
 // IsClosedIn reports whether a guest runs, was searched completely with its containers, and has no such socket.
-func (p Port) IsClosedIn(s *collect.Session, guest *collect.Place) bool {
-	m := machine{s: s.ForCheck().Isolated(), place: collect.NewDockerPlace(guest)}
+func (p Port) IsClosedIn(s *session.Session, guest *inventory.Place) bool {
+	m := machine{s: s.ForCheck().Isolated(), place: docker.NewDockerPlace(guest)}
 	return guest.Status == model.Running && m.search() == nil && !slices.ContainsFunc(m.sockets, p.isOpen)
 }
 
 // IsClosedOnNode is IsClosedIn for a node's own network namespace.
-func (p Port) IsClosedOnNode(s *collect.Session, node *collect.Entry) bool {
-	networks, _ := collect.ReadSockets(s.Isolated(), node) // an error may concern only a guest
+func (p Port) IsClosedOnNode(s *session.Session, node *session.Entry) bool {
+	networks, _ := lxc.ReadSockets(s.Isolated(), node) // an error may concern only a guest
 	var m machine
-	return m.useOwnNetwork(networks[collect.NodeNamespace]) == nil && !slices.ContainsFunc(m.sockets, p.isOpen)
+	return m.useOwnNetwork(networks[session.NodeNamespace]) == nil && !slices.ContainsFunc(m.sockets, p.isOpen)
 }

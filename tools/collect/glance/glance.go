@@ -6,10 +6,11 @@ import (
 	"cmp"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 )
 
 // A Verdict says how the machines compare with the last scan.
@@ -93,9 +94,9 @@ func pictureOf(hosts []services.Host) picture {
 }
 
 // Look reads the machines and compares them. inv is nil if no node has answered.
-func (w *Watch) Look(s *collect.Session, inv *collect.Inventory) Verdict {
-	isEntered := func(p *collect.Place) bool { return p.Type != "qemu" || w.entered[p.Subject()] }
-	return w.compare(survey.Processes(s, cmp.Or(inv, &collect.Inventory{}), isEntered))
+func (w *Watch) Look(s *session.Session, inv *inventory.Inventory) Verdict {
+	isEntered := func(p *inventory.Place) bool { return p.Type != "qemu" || w.entered[p.Subject()] }
+	return w.compare(survey.Processes(s, cmp.Or(inv, &inventory.Inventory{}), isEntered))
 }
 
 // compare counts a difference once two looks in a row have it.

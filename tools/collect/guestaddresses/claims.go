@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -33,7 +33,7 @@ type claim struct {
 	address netip.Addr
 	who     string
 	// guest is nil for a node, a container and a device.
-	guest    *collect.Place
+	guest    *inventory.Place
 	standing standing
 	// seenAt is zero for a configured address.
 	seenAt time.Time
@@ -107,7 +107,7 @@ func claimOfDevice(mac string, a netip.Addr, seenAt time.Time) claim {
 }
 
 // claimsOf returns the addresses that a guest may be reached at, without regard to other machines.
-func (d Directory) claimsOf(p *collect.Place) (claims []claim) {
+func (d Directory) claimsOf(p *inventory.Place) (claims []claim) {
 	isRunning := p.Status == model.Running
 	for _, nic := range nicsOf(p) {
 		for _, prefix := range nic.Prefixes() {
@@ -146,7 +146,7 @@ func (d Directory) claimsOf(p *collect.Place) (claims []claim) {
 }
 
 // isUnapplied reports whether a running guest was seen without a configured address, and has not answered for it since.
-func (d Directory) isUnapplied(p *collect.Place, a netip.Addr) bool {
+func (d Directory) isUnapplied(p *inventory.Place, a netip.Addr) bool {
 	inside := d.recordOf(p)[FamilyOf(a)]
 	if isUnapplied := slices.Contains(inside.Unapplied, a); !isUnapplied || inside.isLive {
 		return isUnapplied
@@ -255,7 +255,7 @@ func (c claim) outweighs(own claim) bool {
 	return c.seenAt.After(own.seenAt) || c.isLive && c.deviceMAC != ""
 }
 
-func sharesNetwork(p, other *collect.Place) bool {
+func sharesNetwork(p, other *inventory.Place) bool {
 	return slices.ContainsFunc(nicsOf(p), func(nic parse.GuestNIC) bool {
 		return nic.Bridge != "" && slices.ContainsFunc(nicsOf(other), func(n parse.GuestNIC) bool { return model.SegmentOf(n) == model.SegmentOf(nic) })
 	})

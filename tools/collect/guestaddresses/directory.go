@@ -10,19 +10,20 @@ import (
 	"sync/atomic"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Directory is safe for concurrent use. All those of one call share what they learn.
 type Directory struct {
-	s   *collect.Session
-	inv *collect.Inventory
+	s   *session.Session
+	inv *inventory.Inventory
 	*memory
 }
 
@@ -38,10 +39,10 @@ type memory struct {
 }
 
 // Open sends no command.
-func Open(s *collect.Session, inv *collect.Inventory) Directory {
+func Open(s *session.Session, inv *inventory.Inventory) Directory {
 	type key struct{}
 	d := Directory{s: s, inv: inv}
-	d.memory, _ = collect.Once(s, key{}, func() (*memory, error) {
+	d.memory, _ = session.Once(s, key{}, func() (*memory, error) {
 		records, _ := d.load()
 		return &memory{records: records, sightings: newSightings()}, nil
 	})
@@ -49,18 +50,18 @@ func Open(s *collect.Session, inv *collect.Inventory) Directory {
 }
 
 // Guests returns all guests but templates.
-func Guests(inv *collect.Inventory) []*collect.Place {
-	return show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(p *collect.Place) bool { return !p.Template })
+func Guests(inv *inventory.Inventory) []*inventory.Place {
+	return show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(p *inventory.Place) bool { return !p.Template })
 }
 
-func (d Directory) recordOf(p *collect.Place) record {
+func (d Directory) recordOf(p *inventory.Place) record {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.records[keyOf(p)].of(p)
 }
 
 // Learn takes all that a source has for a guest. It ignores a nil guest, which is a Docker host.
-func (d Directory) Learn(p *collect.Place, source Source, entries []Entry) {
+func (d Directory) Learn(p *inventory.Place, source Source, entries []Entry) {
 	d.learn(update{guest: p, source: source, entries: entries})
 }
 
@@ -84,7 +85,7 @@ type Sighting struct {
 
 // Of returns what a guest has or had beyond its configuration, with the latest sighting of each of its
 // own addresses.
-func (d Directory) Of(p *collect.Place) (all []Sighting) {
+func (d Directory) Of(p *inventory.Place) (all []Sighting) {
 	r := d.recordOf(p)
 	if _, isRead := r[IPv4]; !isRead && !IsStatic(p) {
 		r[IPv4] = reading{Entries: d.inBaseline(p)}
@@ -110,7 +111,7 @@ func (d Directory) Of(p *collect.Place) (all []Sighting) {
 }
 
 // Describe says who has or had an address, and when.
-func (d Directory) Describe(p *collect.Place, seen Sighting) string {
+func (d Directory) Describe(p *inventory.Place, seen Sighting) string {
 	who := show.Join(" in ", seen.What, p.Who())
 	switch date := seen.SeenAt.In(d.s.Begun.Location()); {
 	case seen.IsLive:
@@ -129,9 +130,9 @@ func (d Directory) Describe(p *collect.Place, seen Sighting) string {
 }
 
 // inBaseline returns what the scans of releases without this package have seen.
-func (d Directory) inBaseline(p *collect.Place) (entries []Entry) {
-	type key struct{ inv *collect.Inventory }
-	hosts, _ := collect.Once(d.s, key{d.inv}, func() (map[string]*services.Host, error) {
+func (d Directory) inBaseline(p *inventory.Place) (entries []Entry) {
+	type key struct{ inv *inventory.Inventory }
+	hosts, _ := session.Once(d.s, key{d.inv}, func() (map[string]*services.Host, error) {
 		return model.Index(survey.Hosts(d.s, d.inv), func(h *services.Host) string { return h.Place }), nil
 	})
 	known, _ := baseline.Load(d.s.Isolated()).For(model.ValueOr(hosts[keyOf(p)], services.Host{}))
@@ -144,14 +145,14 @@ func (d Directory) inBaseline(p *collect.Place) (entries []Entry) {
 	return show.Each(known.Addresses, func(a netip.Addr) Entry { return Entry{Address: a, SeenAt: seenAt} })
 }
 
-func nicsOf(p *collect.Place) []parse.GuestNIC {
+func nicsOf(p *inventory.Place) []parse.GuestNIC {
 	if p.Config == nil {
 		return nil
 	}
 	return p.Config.Current.NICsAndIPConfigs()
 }
 
-func configuredAddresses(p *collect.Place) (addresses []netip.Addr) {
+func configuredAddresses(p *inventory.Place) (addresses []netip.Addr) {
 	for _, nic := range nicsOf(p) {
 		addresses = append(addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
 	}
@@ -159,9 +160,9 @@ func configuredAddresses(p *collect.Place) (addresses []netip.Addr) {
 }
 
 // UsesDHCP reports whether a guest's configuration asks for a lease.
-func UsesDHCP(p *collect.Place) bool {
+func UsesDHCP(p *inventory.Place) bool {
 	return slices.ContainsFunc(nicsOf(p), func(n parse.GuestNIC) bool { return n.IPv4Mode == "dhcp" })
 }
 
 // IsStatic reports whether a guest's configuration has addresses, and asks for no others.
-func IsStatic(p *collect.Place) bool { return configuredAddresses(p) != nil && !UsesDHCP(p) }
+func IsStatic(p *inventory.Place) bool { return configuredAddresses(p) != nil && !UsesDHCP(p) }

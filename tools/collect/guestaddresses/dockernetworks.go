@@ -8,14 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // ReadNetworks returns the ranges and addresses that the macvlan and ipvlan networks of a running Docker
 // daemon reserve. A network cannot be edited, so they are inspected only if their IDs have changed.
-func (d Directory) ReadNetworks(place *collect.DockerPlace, query workloadread.Query) ([]Entry, error) {
+func (d Directory) ReadNetworks(place *docker.DockerPlace, query workloadread.Query) ([]Entry, error) {
 	ids, err := query.NetworkIDs()
 	if err != nil {
 		return nil, err
@@ -31,7 +32,7 @@ func (d Directory) ReadNetworks(place *collect.DockerPlace, query workloadread.Q
 			return nil, err
 		}
 		if entries, err = parseNetworks(out); err != nil {
-			return nil, collect.Unread("docker network inspect", err)
+			return nil, session.Unread("docker network inspect", err)
 		}
 	}
 	d.learn(update{guest: place.Guest, source: Networks, version: version, entries: entries})

@@ -8,10 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -49,8 +50,8 @@ type nicChange struct {
 
 // removedNICs returns the remembered devices that their cluster is known to have no longer.
 func (d Directory) removedNICs() guestNICs {
-	type key struct{ inv *collect.Inventory }
-	removed, _ := collect.Once(d.s, key{d.inv}, func() (guestNICs, error) {
+	type key struct{ inv *inventory.Inventory }
+	removed, _ := session.Once(d.s, key{d.inv}, func() (guestNICs, error) {
 		all, _ := loadFile[string, guestNIC](d, nicsFile)
 		maps.DeleteFunc(all, func(mac string, nic guestNIC) bool { return d.guestsByMAC()[mac] != nil || !d.isConfigKnown(nic) })
 		return all, nil
@@ -58,14 +59,14 @@ func (d Directory) removedNICs() guestNICs {
 	return removed
 }
 
-func (d Directory) clusterOf(nic guestNIC) *collect.Cluster {
-	return model.ValueOr(model.Find(d.inv.Clusters, func(c *collect.Cluster) bool { return c.Name == nic.Cluster }), nil)
+func (d Directory) clusterOf(nic guestNIC) *inventory.Cluster {
+	return model.ValueOr(model.Find(d.inv.Clusters, func(c *inventory.Cluster) bool { return c.Name == nic.Cluster }), nil)
 }
 
 // isConfigKnown reports whether this call has read the whole configuration of a device's guest, or that it has none.
 func (d Directory) isConfigKnown(nic guestNIC) bool {
 	c := d.clusterOf(nic)
-	if c == nil || !c.Has(collect.NeedConfigs) {
+	if c == nil || !c.Has(inventory.NeedConfigs) {
 		return false
 	}
 	if config := c.Config(nic.VMID); config != nil {
@@ -88,7 +89,7 @@ func (d Directory) IsLeftover(n model.NeighbourSeen) bool {
 
 func (d Directory) wasJustDestroyed(nic guestNIC) bool {
 	node, err := d.clusterOf(nic).At(nic.Node)
-	return err == nil && slices.ContainsFunc(collect.ReadTasks(d.s.Isolated(), node).Value.Tasks, func(task parse.Task) bool {
+	return err == nil && slices.ContainsFunc(inventory.ReadTasks(d.s.Isolated(), node).Value.Tasks, func(task parse.Task) bool {
 		isRecent := d.s.Begun.Sub(time.Unix(task.Start, 0)).Abs() < reachableFor
 		return isRecent && model.ValueOr(task.VMID, 0) == nic.VMID && model.TaskAction(task.Type) == "destroy"
 	})
@@ -184,7 +185,7 @@ func (d Directory) leavesNoTrace(nic guestNIC) bool {
 	isProbedByGuests := func(a netip.Addr) bool { // whose tables are not all read
 		return !slices.ContainsFunc(d.nodeSubnets, func(subnet netip.Prefix) bool { return subnet.Contains(a) })
 	}
-	mayHaveLeftover := func(c *collect.Cluster) bool {
+	mayHaveLeftover := func(c *inventory.Cluster) bool {
 		return nic.ClearedOn == nil || slices.ContainsFunc(nic.Addresses, isProbedByGuests) || slices.ContainsFunc(c.Nodes(), func(node string) bool {
 			return !slices.Contains(nic.ClearedOn, model.Subject(c.Name, "node", node))
 		})

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -57,7 +57,7 @@ func (l Listing) Main() string {
 }
 
 // Listed returns a guest's configured addresses, and those that it was seen to have.
-func (d Directory) Listed(p *collect.Place) Listing {
+func (d Directory) Listed(p *inventory.Place) Listing {
 	l := Listing{Addresses: []string{}}
 	var kept []claim
 	for _, c := range d.claimsOf(p) {
@@ -102,7 +102,7 @@ func (d Directory) drawbacks(c claim) []int {
 
 // withoutSideNetworks leaves out the addresses that are neither on a known device nor on a permitted network,
 // such as that of a VPN. The first one stays if the guest has no other.
-func (d Directory) withoutSideNetworks(p *collect.Place, claims []claim) []claim {
+func (d Directory) withoutSideNetworks(p *inventory.Place, claims []claim) []claim {
 	isOnLAN := func(c claim) bool { return !c.isConfigured && (c.hasMAC || d.networkOf(c.address).IsValid()) }
 	isApplied := func(c claim) bool { return c.isConfigured && !c.isUnapplied }
 	needsOne := !slices.ContainsFunc(claims, func(c claim) bool { return isOnLAN(c) && c.address.Is4() || IsStatic(p) && isApplied(c) })
@@ -118,7 +118,7 @@ func (d Directory) withoutSideNetworks(p *collect.Place, claims []claim) []claim
 }
 
 // ownSightings returns the addresses beyond a guest's configuration, from its current run if it has any.
-func (d Directory) ownSightings(p *collect.Place) []Sighting {
+func (d Directory) ownSightings(p *inventory.Place) []Sighting {
 	own := show.Only(d.Of(p), func(s Sighting) bool { return s.Source.IsOwn() && !s.Former })
 	if current := show.Only(own, func(s Sighting) bool { return s.IsLive || d.isOfThisRun(p, s.SeenAt) }); current != nil {
 		own = current
@@ -127,13 +127,13 @@ func (d Directory) ownSightings(p *collect.Place) []Sighting {
 	return append(slices.DeleteFunc(slices.Clone(own), isIPv6), stableIPv6(p, show.Only(own, isIPv6))...)
 }
 
-func (d Directory) isOfThisRun(p *collect.Place, at time.Time) bool {
+func (d Directory) isOfThisRun(p *inventory.Place, at time.Time) bool {
 	return p.UptimeS != nil && !at.Before(d.s.Begun.Add(-time.Duration(*p.UptimeS)*time.Second))
 }
 
 // isOfBridge reports whether an address is that of a bridge inside its guest. Unless a runtime has said so, it
 // goes by their habits: a bridge ends in 1, has a generated MAC, and does not lead to the default gateway.
-func isOfBridge(p *collect.Place, e Entry) bool {
+func isOfBridge(p *inventory.Place, e Entry) bool {
 	if hasMAC(p, e.MAC) || e.Address.Is6() {
 		return false
 	}
@@ -143,6 +143,6 @@ func isOfBridge(p *collect.Place, e Entry) bool {
 // IsGeneratedMAC reports whether a MAC address is locally administered, unlike that of a network card.
 func IsGeneratedMAC(mac string) bool { return len(mac) > 1 && strings.Contains("26ae", mac[1:2]) }
 
-func hasMAC(p *collect.Place, mac string) bool {
+func hasMAC(p *inventory.Place, mac string) bool {
 	return mac != "" && slices.ContainsFunc(nicsOf(p), func(n parse.GuestNIC) bool { return strings.EqualFold(n.MAC, mac) })
 }

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -59,15 +60,15 @@ func (d Directory) LearnReplies(replies []model.NeighbourSeen) {
 
 // lacks reports whether a guest's interfaces were read without an address. It can still answer for that
 // address, as MetalLB and proxy ARP do.
-func (d Directory) lacks(p *collect.Place, a netip.Addr) bool {
+func (d Directory) lacks(p *inventory.Place, a netip.Addr) bool {
 	interfaces, wereRead := d.recordOf(p)[FamilyOf(a)]
 	return wereRead && !interfaces.has(a)
 }
 
-func (d Directory) guestsByMAC() map[string]*collect.Place {
-	type key struct{ inv *collect.Inventory }
-	guests, _ := collect.Once(d.s, key{d.inv}, func() (map[string]*collect.Place, error) {
-		byMAC := map[string]*collect.Place{}
+func (d Directory) guestsByMAC() map[string]*inventory.Place {
+	type key struct{ inv *inventory.Inventory }
+	guests, _ := session.Once(d.s, key{d.inv}, func() (map[string]*inventory.Place, error) {
+		byMAC := map[string]*inventory.Place{}
 		for _, p := range Guests(d.inv) {
 			for _, nic := range nicsOf(p) {
 				byMAC[strings.ToLower(nic.MAC)] = p

@@ -5,27 +5,31 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/dhcpservers"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // ReadFromNodes learns what can be had without Perl about containers, about the VMs whose addresses are not all
 // configured, and about who may have taken the address of a guest that is not seen to have it.
-func (d Directory) ReadFromNodes(guests []*collect.Place) {
+func (d Directory) ReadFromNodes(guests []*inventory.Place) {
 	all := guests
-	guests = show.Only(all, func(p *collect.Place) bool { return !p.Template && (!IsStatic(p) || d.isInDoubt(p)) })
-	collect.Together(
+	guests = show.Only(all, func(p *inventory.Place) bool { return !p.Template && (!IsStatic(p) || d.isInDoubt(p)) })
+	concurrent.Together(
 		func() { d.readFromNodes(d.s, guests) },
 		func() {
-			collect.Parallel(show.Only(all, IsStatic), func(_ int, p *collect.Place) { d.readNamespace(p) })
+			concurrent.Parallel(show.Only(all, IsStatic), func(_ int, p *inventory.Place) { d.readNamespace(p) })
 		},
 	)
 	type node struct {
-		cluster *collect.Cluster
+		cluster *inventory.Cluster
 		name    string
 	}
 	hasDoubt, isRead := map[node]bool{}, map[string]bool{}
@@ -35,41 +39,41 @@ func (d Directory) ReadFromNodes(guests []*collect.Place) {
 			hasDoubt[node{p.In, p.Node}] = true
 		}
 	}
-	d.readFromNodes(d.s.Isolated(), show.Only(Guests(d.inv), func(p *collect.Place) bool {
+	d.readFromNodes(d.s.Isolated(), show.Only(Guests(d.inv), func(p *inventory.Place) bool {
 		return hasDoubt[node{p.In, p.Node}] && !isRead[keyOf(p)] && p.Status == model.Running && !IsStatic(p)
 	}))
-	if slices.ContainsFunc(guests, func(p *collect.Place) bool { return d.Listed(p).IsUnknown }) {
+	if slices.ContainsFunc(guests, func(p *inventory.Place) bool { return d.Listed(p).IsUnknown }) {
 		d.ReadDHCP(RunningLXC(d.inv))
 	}
 }
 
 // isInDoubt reports whether a guest has an address that rests only on an earlier call, or on the configuration of
 // a guest that does not run.
-func (d Directory) isInDoubt(p *collect.Place) bool {
+func (d Directory) isInDoubt(p *inventory.Place) bool {
 	return slices.ContainsFunc(d.withoutSideNetworks(p, d.claimsOf(p)), func(c claim) bool { return c.standing == past })
 }
 
-func (d Directory) readFromNodes(s *collect.Session, guests []*collect.Place) {
-	collect.Parallel(guests, func(_ int, p *collect.Place) {
+func (d Directory) readFromNodes(s *session.Session, guests []*inventory.Place) {
+	concurrent.Parallel(guests, func(_ int, p *inventory.Place) {
 		var seen []Entry
-		collect.Together(func() { seen = d.readNeighbours(s, p) }, func() { d.readNamespace(p) })
+		concurrent.Together(func() { seen = d.readNeighbours(s, p) }, func() { d.readNamespace(p) })
 		d.attribute(p, Neighbour, seen)
 	})
 }
 
 // RunningLXC returns the guests that can be searched without Perl.
-func RunningLXC(inv *collect.Inventory) []*collect.DockerPlace {
-	return show.Each(show.Only(Guests(inv), func(p *collect.Place) bool { return p.Type == "lxc" && p.Status == model.Running }), collect.NewDockerPlace)
+func RunningLXC(inv *inventory.Inventory) []*docker.DockerPlace {
+	return show.Each(show.Only(Guests(inv), func(p *inventory.Place) bool { return p.Type == "lxc" && p.Status == model.Running }), docker.NewDockerPlace)
 }
 
-func (d Directory) readNeighbours(s *collect.Session, p *collect.Place) (seen []Entry) {
+func (d Directory) readNeighbours(s *session.Session, p *inventory.Place) (seen []Entry) {
 	node, err := p.In.At(p.Node)
 	if err != nil {
 		return nil
 	}
-	table := collect.Told(s, node, "neighbours", parse.Neighbours, s.Note).Value
-	type key struct{ node *collect.Entry }
-	_, _ = collect.Once(d.s, key{node}, func() (struct{}, error) { // all its guests get here
+	table := session.Told(s, node, "neighbours", parse.Neighbours, s.Note).Value
+	type key struct{ node *session.Entry }
+	_, _ = session.Once(d.s, key{node}, func() (struct{}, error) { // all its guests get here
 		d.noteNeighbours(d.repliesIn(Neighbours(p.In.Name, p.Node, table)))
 		return struct{}{}, nil
 	})
@@ -82,7 +86,7 @@ func (d Directory) readNeighbours(s *collect.Session, p *collect.Place) (seen []
 }
 
 // attribute gives a guest the entries with its MAC addresses, unless this call has read its interfaces.
-func (d Directory) attribute(p *collect.Place, source Source, entries []Entry) {
+func (d Directory) attribute(p *inventory.Place, source Source, entries []Entry) {
 	entries = show.Only(entries, func(e Entry) bool { return hasMAC(p, e.MAC) })
 	d.change(func() { d.tiedToMAC[keyOf(p)] = append(d.tiedToMAC[keyOf(p)], entries...) })
 	if entries != nil && !d.IsRead(p) {
@@ -91,15 +95,15 @@ func (d Directory) attribute(p *collect.Place, source Source, entries []Entry) {
 }
 
 // IsRead reports whether this call has read the IPv4 addresses of a guest's interfaces.
-func (d Directory) IsRead(p *collect.Place) bool { return d.recordOf(p)[IPv4].isLive }
+func (d Directory) IsRead(p *inventory.Place) bool { return d.recordOf(p)[IPv4].isLive }
 
 // HasNow reports whether this call has seen an address on a guest's interfaces.
-func (d Directory) HasNow(p *collect.Place, a netip.Addr) bool {
+func (d Directory) HasNow(p *inventory.Place, a netip.Addr) bool {
 	r := d.recordOf(p)[FamilyOf(a)]
 	return r.isLive && r.has(a)
 }
 
-func (d Directory) readNamespace(p *collect.Place) {
+func (d Directory) readNamespace(p *inventory.Place) {
 	if p.Type != "lxc" || p.Status != model.Running {
 		return
 	}
@@ -107,8 +111,8 @@ func (d Directory) readNamespace(p *collect.Place) {
 	if err != nil {
 		return
 	}
-	networks, _ := collect.ReadSockets(d.s.Isolated(), node) // the other sources remain
-	if own := networks[collect.NodeNamespace]; own != nil {
+	networks, _ := lxc.ReadSockets(d.s.Isolated(), node) // the other sources remain
+	if own := networks[session.NodeNamespace]; own != nil {
 		d.noteNode(p.Node, own.Addresses)
 	}
 	if network := networks[p.VMID]; network != nil && (network.HasTables() || network.Addresses != nil) && !d.IsRead(p) {
@@ -118,19 +122,19 @@ func (d Directory) readNamespace(p *collect.Place) {
 
 // learnOwn takes a guest without any address for one that is still starting, unless it has had time to apply
 // those that are configured.
-func (d Directory) learnOwn(p *collect.Place, h services.Host) {
+func (d Directory) learnOwn(p *inventory.Place, h services.Host) {
 	var entries []Entry
 	for i, a := range show.Only(h.Addresses, netip.Addr.Is4) {
 		isNearGateway := i == 0 && h.Gateway.IsGlobalUnicast() && a != h.Gateway && netip.PrefixFrom(a, 16).Contains(h.Gateway)
 		entries = append(entries, Entry{Address: a, OfBridge: h.IsContainerGateway(a), NearGateway: isNearGateway})
 	}
-	if entries != nil || IsStatic(p) && model.ValueOr(p.UptimeS, 0) > collect.StartsWithin {
+	if entries != nil || IsStatic(p) && model.ValueOr(p.UptimeS, 0) > session.StartsWithin {
 		d.Learn(p, IPv4, entries)
 	}
 }
 
 // Remember learns and saves the addresses of the guests among hosts, and of their containers. inv may be nil.
-func Remember(s *collect.Session, inv *collect.Inventory, hosts []services.Host, runtimes []model.RuntimeAnswer) {
+func Remember(s *session.Session, inv *inventory.Inventory, hosts []services.Host, runtimes []model.RuntimeAnswer) {
 	if inv == nil {
 		return
 	}
@@ -158,7 +162,7 @@ func Remember(s *collect.Session, inv *collect.Inventory, hosts []services.Host,
 }
 
 // LearnContainers takes the addresses of containers, except on networks whose gateway is inside the guest.
-func (d Directory) LearnContainers(p *collect.Place, runtimes []model.RuntimeAnswer, isOutside func(gateway netip.Addr) bool) {
+func (d Directory) LearnContainers(p *inventory.Place, runtimes []model.RuntimeAnswer, isOutside func(gateway netip.Addr) bool) {
 	var entries []Entry
 	for _, c := range model.Containers(runtimes...) {
 		if c.UID != "" || c.Namespace != "" {
@@ -187,9 +191,9 @@ func ContainerAddresses(n parse.ContainerNetwork) []netip.Addr {
 }
 
 // ReadDHCP is [dhcpservers.Find]. It learns the guests' leases, and what each server assigns.
-func (d Directory) ReadDHCP(places []*collect.DockerPlace) ([]dhcpservers.Server, []dhcpservers.Unsearched) {
+func (d Directory) ReadDHCP(places []*docker.DockerPlace) ([]dhcpservers.Server, []dhcpservers.Unsearched) {
 	servers, unsearched := dhcpservers.Find(d.s.Isolated(), places)
-	settings, isUnread := map[Source]map[*collect.Place][]Entry{DHCP: {}, DNS: {}}, map[*collect.Place]bool{}
+	settings, isUnread := map[Source]map[*inventory.Place][]Entry{DHCP: {}, DNS: {}}, map[*inventory.Place]bool{}
 	for _, u := range unsearched {
 		isUnread[u.Place.Guest] = true
 	}

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -102,21 +102,21 @@ func (r reading) has(a netip.Addr) bool {
 }
 
 type update struct {
-	guest      *collect.Place
+	guest      *inventory.Place
 	source     Source
 	version    string
 	entries    []Entry
 	hasRuntime bool
 }
 
-func keyOf(p *collect.Place) string { return model.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)) }
+func keyOf(p *inventory.Place) string { return model.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)) }
 
-func originOf(p *collect.Place) string {
+func originOf(p *inventory.Place) string {
 	return fmt.Sprint(p.Type, " ", model.ValueOr(p.Config.Current.CreatedAt, 0))
 }
 
 // of drops the readings of an earlier guest with the same VMID.
-func (r record) of(p *collect.Place) record {
+func (r record) of(p *inventory.Place) record {
 	kept := record{}
 	if p.Config != nil {
 		maps.Copy(kept, r)
@@ -219,20 +219,20 @@ func mayHaveChanged(task parse.Task) bool {
 }
 
 // HadRuntime reports whether Docker or Podman was seen in a guest.
-func (d Directory) HadRuntime(p *collect.Place) bool {
+func (d Directory) HadRuntime(p *inventory.Place) bool {
 	r := d.recordOf(p)
 	return r[Containers].HasRuntime || r[Containers].Entries != nil || !r[Networks].At.IsZero()
 }
 
 // ReadInLastRun reports whether a source was read with this network device connected, and the task log
 // shows that the guest has not been started or replaced since. nic may be empty.
-func (d Directory) ReadInLastRun(p *collect.Place, source Source, nic parse.GuestNIC) bool {
+func (d Directory) ReadInLastRun(p *inventory.Place, source Source, nic parse.GuestNIC) bool {
 	r := d.recordOf(p)[source]
 	node, err := p.In.At(p.Node)
 	if err != nil || r.Node != p.Node || p.Status == model.Unknown || len(r.Entries) >= mostEntries || nic.MAC != "" && !slices.Contains(r.MACs, nic.MAC) {
 		return false
 	}
-	log := collect.ReadTasks(d.s.Isolated(), node)
+	log := inventory.ReadTasks(d.s.Isolated(), node)
 	reachesBack := false
 	for _, task := range log.Value.Tasks {
 		if task.Start <= r.NodeTime {

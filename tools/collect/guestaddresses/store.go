@@ -14,12 +14,13 @@ import (
 	"syscall"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -116,9 +117,9 @@ func (d Directory) writeRecords() error {
 	for _, u := range d.unsaved {
 		d.apply(records, u)
 	}
-	exists := model.Index(Guests(d.inv), func(p **collect.Place) string { return keyOf(*p) })
+	exists := model.Index(Guests(d.inv), func(p **inventory.Place) string { return keyOf(*p) })
 	maps.DeleteFunc(records, func(key string, _ record) bool {
-		return exists[key] == nil && slices.ContainsFunc(d.inv.Clusters, func(c *collect.Cluster) bool { return c.Name == model.ThingOf(key).Cluster })
+		return exists[key] == nil && slices.ContainsFunc(d.inv.Clusters, func(c *inventory.Cluster) bool { return c.Name == model.ThingOf(key).Cluster })
 	})
 	return statefile.Replace(d.path(recordsFile), d.path("next"), statefile.JSON(records))
 }
@@ -135,5 +136,5 @@ func (d Directory) writeUses() error {
 }
 
 func (d Directory) note(message string) {
-	d.s.Note("", collect.Errorf(show.Config, "%s", message).WithCause(show.CauseStateUnsaved))
+	d.s.Note("", session.Errorf(show.Config, "%s", message).WithCause(show.CauseStateUnsaved))
 }

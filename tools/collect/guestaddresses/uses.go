@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -95,7 +95,7 @@ func (d Directory) mayBeOff(node string) bool {
 // EarlierUses returns what earlier calls have seen, oldest first.
 func (d Directory) EarlierUses() (found []Use) {
 	type key struct{}
-	all, _ := collect.Once(d.s, key{}, func() (uses, error) {
+	all, _ := session.Once(d.s, key{}, func() (uses, error) {
 		all, _ := d.loadUses()
 		return all, nil
 	})

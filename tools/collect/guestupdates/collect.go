@@ -8,9 +8,13 @@ import (
 	"maps"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,28 +27,28 @@ const (
 )
 
 // errLowMemory is a limit in a list of guests, and a failure if there is no other guest to report.
-var errLowMemory error = collect.Errorf(show.Unsupported, "the container has less than %s of free memory, so APT was not run", show.Size(new(int64(aptMemory))))
+var errLowMemory error = session.Errorf(show.Unsupported, "the container has less than %s of free memory, so APT was not run", show.Size(new(int64(aptMemory))))
 
 // otherOSTypes are the container types that do not use APT.
 var otherOSTypes = []string{"alpine", "archlinux", "centos", "fedora", "gentoo", "nixos", "opensuse"}
 
 // Rows inspects guests, and returns a row for each in their order. A guest that cannot be inspected
 // by its nature only has a reason in its row; any other error also makes the result incomplete.
-func Rows(s *collect.Session, j judge.Judge, places []*collect.Place, progress func()) []model.NodeUpdates {
+func Rows(s *session.Session, j judge.Judge, places []*inventory.Place, progress func()) []model.NodeUpdates {
 	byNode := map[string][]int{}
 	for i, p := range places {
 		node := model.Subject(p.Cluster, "node", p.Node)
 		byNode[node] = append(byNode[node], i)
 	}
 	rows := make([]model.NodeUpdates, len(places))
-	collect.Parallel(slices.Collect(maps.Values(byNode)), func(_ int, indexes []int) {
-		collect.Limited(guestsPerNode, indexes, func(_, i int) {
+	concurrent.Parallel(slices.Collect(maps.Values(byNode)), func(_ int, indexes []int) {
+		concurrent.Limited(guestsPerNode, indexes, func(_, i int) {
 			p := places[i]
 			name := cmp.Or(p.Name, show.Clean(p.Config.Current.Name)) // an offline node reports none
 			row := model.NodeUpdates{Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, Name: name, Type: p.Type, Reboot: model.Unknown}
 			if err := inspect(s, j, p, &row); err != nil {
-				row.Reason = show.Clean(collect.AsError(err).Message)
-				limit := collect.CauseOf(err) == show.CauseNotInspectable || errors.Is(err, errLowMemory) && len(places) > 1
+				row.Reason = show.Clean(session.AsError(err).Message)
+				limit := session.CauseOf(err) == show.CauseNotInspectable || errors.Is(err, errLowMemory) && len(places) > 1
 				if !limit {
 					s.Miss(p.Node, err)
 				}
@@ -57,9 +61,9 @@ func Rows(s *collect.Session, j judge.Judge, places []*collect.Place, progress f
 }
 
 // inspect fills in as much of the row as can be read.
-func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.NodeUpdates) error {
+func inspect(s *session.Session, j judge.Judge, p *inventory.Place, row *model.NodeUpdates) error {
 	if p.Status == model.Stopped || p.Asleep() {
-		return collect.NotInspectable(p.Subject(), "it is "+p.Status)
+		return session.NotInspectable(p.Subject(), "it is "+p.Status)
 	}
 	e, err := p.In.At(p.Node)
 	if err != nil {
@@ -68,9 +72,9 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 	row.OS = osName(s, e, p)
 	if p.Type == "lxc" && slices.Contains(otherOSTypes, p.Config.Current.OSType) {
 		row.OS = cmp.Or(row.OS, p.Config.Current.OSType)
-		return collect.NotInspectable(p.Subject(), "only guests with APT are supported")
+		return session.NotInspectable(p.Subject(), "only guests with APT are supported")
 	}
-	state, err := collect.ReadAptState(s, e, p)
+	state, err := guestos.ReadAptState(s, e, p)
 	if err != nil {
 		return err
 	}
@@ -82,7 +86,7 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 	if lacksMemory(p.Guest) {
 		return errLowMemory
 	}
-	packages, err := collect.ReadAptPackages(s, e, p)
+	packages, err := guestos.ReadAptPackages(s, e, p)
 	if err != nil {
 		return err
 	}
@@ -91,10 +95,10 @@ func inspect(s *collect.Session, j judge.Judge, p *collect.Place, row *model.Nod
 }
 
 // osName is empty if the release cannot be read. The commands that follow report why.
-func osName(s *collect.Session, e *collect.Entry, p *collect.Place) string {
-	system, _ := collect.ReadSystem(s, e, p)
+func osName(s *session.Session, e *session.Entry, p *inventory.Place) string {
+	system, _ := guestos.ReadSystem(s, e, p)
 	if system.OS.ID == "" {
-		system.OS, _ = collect.ReadLinkedOSRelease(s, e, p)
+		system.OS, _ = lxc.ReadLinkedOSRelease(s, e, p)
 	}
 	if support, known := model.SupportOf(system.OS); known {
 		return support.Name

@@ -6,15 +6,16 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // ToOwnHost judges the connection from a container to a program of its own guest, which arrives on a
 // bridge and not from the LAN. A zero address stands for the bridge's own. It costs a Perl start.
-func ToOwnHost(s *collect.Session, inv *collect.Inventory, h services.Host, client services.Service, address netip.Addr, port uint16) (v Verdict) {
+func ToOwnHost(s *session.Session, inv *inventory.Inventory, h services.Host, client services.Service, address netip.Addr, port uint16) (v Verdict) {
 	in := inspection{Connection: Connection{Port: services.Port{Protocol: procfs.TCP, Number: port}, State: MayFail}, s: s.Isolated(), inv: inv}
 	in.server = in.read(h)
 	for _, network := range h.NetworkOwner(client).Container.Networks { // it may use any of them

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
@@ -64,7 +64,7 @@ func (in *inspection) rulesOf(e end) (rules netfilter.Rules, ok bool) {
 	if e.guest == nil || !in.server.address.Is4() {
 		return rules, false
 	}
-	rules, err := collect.ReadFilterRules(in.s, e.node, e.guest, e.InitPID, slices.Contains(e.Runtimes, services.Docker))
+	rules, err := guestos.ReadFilterRules(in.s, e.node, e.guest, e.InitPID, slices.Contains(e.Runtimes, services.Docker))
 	return rules, err == nil
 }
 

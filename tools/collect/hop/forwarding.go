@@ -1,10 +1,11 @@
 package hop
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/forwarding"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/netfilter"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -42,16 +43,16 @@ func (in *inspection) forwardingOfLXC(e end) netfilter.Forwarding {
 	return f
 }
 
-func (in *inspection) dockerHostOf(e end) *collect.Entry {
+func (in *inspection) dockerHostOf(e end) *session.Entry {
 	for _, host := range in.s.Dockers {
-		if collect.NewDockerHost(host).Place.Subject("") == e.Subject {
+		if docker.NewDockerHost(host).Place.Subject("") == e.Subject {
 			return host
 		}
 	}
-	return collect.FindFallbackHost(in.s, e.guest)
+	return docker.FindFallbackHost(in.s, e.guest)
 }
 
-func (in *inspection) nodeOf(e end) *collect.Entry {
+func (in *inspection) nodeOf(e end) *session.Entry {
 	for _, c := range in.inv.Clusters {
 		if node, err := c.At(e.Node); err == nil && in.inv.Label(c) == e.Cluster {
 			return node

@@ -6,12 +6,16 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -94,23 +98,23 @@ type end struct {
 	former  []normal.FormerAddress
 	network parse.NetworkNamespace
 	// guest and node are nil unless it is a running guest whose node answers.
-	guest *collect.Place
-	node  *collect.Entry
+	guest *inventory.Place
+	node  *session.Entry
 }
 
 type inspection struct {
 	Connection
-	s              *collect.Session
-	inv            *collect.Inventory
+	s              *session.Session
+	inv            *inventory.Inventory
 	client, server end
 	verdict        Verdict
 }
 
 // Judge returns the first certain obstacle, or else the first doubtful one. What it cannot read
 // yields none, and leaves the session complete.
-func Judge(s *collect.Session, inv *collect.Inventory, c Connection) Verdict {
+func Judge(s *session.Session, inv *inventory.Inventory, c Connection) Verdict {
 	in := inspection{Connection: c, s: s.Isolated(), inv: inv}
-	collect.Together(func() { in.client = in.read(c.Client) }, func() { in.server = in.read(c.Server) })
+	concurrent.Together(func() { in.client = in.read(c.Client) }, func() { in.server = in.read(c.Server) })
 	if slices.ContainsFunc(in.server.former, func(f normal.FormerAddress) bool { return f.Address == c.Address }) {
 		c.Address = netip.Addr{}
 	}
@@ -134,7 +138,7 @@ func (in *inspection) read(h services.Host) end {
 	if h.VMID == 0 || !h.Has(services.PortsPart) {
 		return e
 	}
-	guest, err := in.inv.Find(collect.Text(h.Subject))
+	guest, err := in.inv.Find(inventory.Text(h.Subject))
 	if err != nil {
 		return e
 	}
@@ -144,10 +148,10 @@ func (in *inspection) read(h services.Host) end {
 	}
 	e.guest, e.node = guest, node
 	if h.Kind == services.LXC {
-		networks, _ := collect.ReadContainerNetworks(in.s, node)
+		networks, _ := lxc.ReadNetworks(in.s, node)
 		e.network = networks[h.VMID]
 	} else if in.State == MayFail || in.State == Untested && e.publishes(in.Port) {
-		e.network, _ = collect.ReadVMNetwork(in.s, node, guest)
+		e.network, _ = guestos.ReadVMNetwork(in.s, node, guest)
 	}
 	return e
 }

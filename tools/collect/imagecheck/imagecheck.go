@@ -8,13 +8,15 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/registry"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/imageupdates"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -23,22 +25,22 @@ const howToPermit = "To find newer images, add --registries on the command line,
 	"Public registries then learn your IP address and the images' names, except those in registries_exclude."
 
 // Report checks the containers of places. flag overrides the profile's permission, unless it is nil.
-func Report(s *collect.Session, places []*collect.DockerPlace, flag *bool, shell imageupdates.Shell) imageupdates.Report {
+func Report(s *session.Session, places []*docker.DockerPlace, flag *bool, shell imageupdates.Shell) imageupdates.Report {
 	for _, p := range places {
 		p.Brief = true
 	}
-	places = collect.ReadContainers(s, places)
-	daemons := collect.Each(places, func(p *collect.DockerPlace) *imageupdates.Daemon { return readDaemon(s, p) })
+	places = docker.ReadContainers(s, places)
+	daemons := concurrent.Each(places, func(p *docker.DockerPlace) *imageupdates.Daemon { return readDaemon(s, p) })
 	profile := permission(s, flag)
 	containers, images := candidates(daemons, profile.RegistriesExclude)
 	askedAt := ""
 	if profile.Registries && images != nil {
 		askedAt = lookUp(s, containers, images)
-		collect.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
+		concurrent.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
 			d.HasMirror = slices.ContainsFunc(d.Containers, (*imageupdates.Container).MayLagInMirror) && hasMirror(s, places[i])
 		})
 	}
-	collect.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
+	concurrent.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
 		if d.NeedsEnvFiles() {
 			d.ApplyEnvFiles(envFiles(s, places[i]))
 		}
@@ -55,10 +57,10 @@ func Report(s *collect.Session, places []*collect.DockerPlace, flag *bool, shell
 }
 
 // Versions returns what the images of one machine say of themselves, by container. It asks no registry.
-func Versions(s *collect.Session, place *collect.DockerPlace) map[string]string {
+func Versions(s *session.Session, place *docker.DockerPlace) map[string]string {
 	place.Brief = true
 	versions := map[string]string{}
-	for _, p := range collect.ReadContainers(s, []*collect.DockerPlace{place}) {
+	for _, p := range docker.ReadContainers(s, []*docker.DockerPlace{place}) {
 		for _, c := range readDaemon(s, p).Containers {
 			versions[c.Name] = c.Version
 		}
@@ -66,12 +68,12 @@ func Versions(s *collect.Session, place *collect.DockerPlace) map[string]string 
 	return versions
 }
 
-func canLookUp(s *collect.Session) bool {
+func canLookUp(s *session.Session) bool {
 	return s.Via == nil && (s.Registries != "" || s.Source == "" && s.Env.At == nil)
 }
 
 // permission reads the profile again, so that a running server obeys a withdrawal or a new exclusion.
-func permission(s *collect.Session, flag *bool) profiles.Profile {
+func permission(s *session.Session, flag *bool) profiles.Profile {
 	reloaded, err := s.CurrentProfile()
 	if err != nil {
 		return profiles.Profile{}
@@ -83,13 +85,13 @@ func permission(s *collect.Session, flag *bool) profiles.Profile {
 
 var imageID = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-func readDaemon(s *collect.Session, p *collect.DockerPlace) *imageupdates.Daemon {
+func readDaemon(s *session.Session, p *docker.DockerPlace) *imageupdates.Daemon {
 	daemon, _ := readImages(s, p)
 	return daemon
 }
 
 // readImages also remembers the versions, which are nil if the images could not be read.
-func readImages(s *collect.Session, p *collect.DockerPlace) (*imageupdates.Daemon, KnownVersions) {
+func readImages(s *session.Session, p *docker.DockerPlace) (*imageupdates.Daemon, KnownVersions) {
 	containers, kind := model.Containers(p.RuntimeAnswer), runtimes.Kind(p.Place.Runtime)
 	if kind != runtimes.Docker && (kind != runtimes.Podman || p.Place.UID != "") {
 		return imageupdates.NewDaemon(containers, nil, "the images of "+kind.Title(p.Place.User)+" are not read", s.Judged), nil
@@ -101,15 +103,15 @@ func readImages(s *collect.Session, p *collect.DockerPlace) (*imageupdates.Daemo
 		}
 	}
 	slices.Sort(ids)
-	out, err := collect.InspectImages(s, p, slices.Compact(ids))
+	out, err := docker.InspectImages(s, p, slices.Compact(ids))
 	images, malformed := imageupdates.ParseImages(out)
 	if err == nil && malformed != nil {
-		err = collect.Unread("image inspect", malformed)
+		err = session.Unread("image inspect", malformed)
 	}
 	unread := ""
 	if err != nil {
 		s.Miss(p.ProblemNode(), err)
-		unread = show.Clean(collect.AsError(err).Message)
+		unread = show.Clean(session.AsError(err).Message)
 	}
 	daemon := imageupdates.NewDaemon(containers, images, unread, s.Judged)
 	if err != nil {
@@ -140,13 +142,13 @@ var failures = []imagetags.Reason{
 }
 
 // lookUp returns the time of the oldest answer, or "" if there was none.
-func lookUp(s *collect.Session, containers []*imageupdates.Container, images []registry.Image) (oldest string) {
+func lookUp(s *session.Session, containers []*imageupdates.Container, images []registry.Image) (oldest string) {
 	client := registry.Client{Connect: s.Connections.Registry, Cache: registry.CacheBeside(s.History), Now: s.Now, Script: s.Registries}
-	ctx := transport.AskedBy(s.Ctx, transport.Asker{Tool: s.Tool, Client: collect.Client(s.Caller), Profile: s.Profile.Name})
+	ctx := transport.AskedBy(s.Ctx, transport.Asker{Tool: s.Tool, Client: session.Client(s.Caller), Profile: s.Profile.Name})
 	for i, verdict := range client.Check(ctx, images) {
 		containers[i].Apply(verdict)
 		if slices.Contains(failures, verdict.Reason) {
-			s.Miss("", collect.Errorf(show.HostUnreachable, "some images were not checked: %s", verdict.Reason.Text()))
+			s.Miss("", session.Errorf(show.HostUnreachable, "some images were not checked: %s", verdict.Reason.Text()))
 			continue
 		}
 		if at := show.At(verdict.CheckedAt.Unix()); !verdict.CheckedAt.IsZero() && (oldest == "" || at < oldest) {
@@ -157,14 +159,14 @@ func lookUp(s *collect.Session, containers []*imageupdates.Container, images []r
 }
 
 // hasMirror only adds a remark, so a failure is not reported.
-func hasMirror(s *collect.Session, p *collect.DockerPlace) bool {
-	sections, _ := workloadread.Query{Session: s.Isolated(), Place: collect.WithFallback(s, p)}.DaemonSettings()
+func hasMirror(s *session.Session, p *docker.DockerPlace) bool {
+	sections, _ := workloadread.Query{Session: s.Isolated(), Place: docker.WithFallback(s, p)}.DaemonSettings()
 	return len(sections) > 0 && slices.Contains(sections[0].Withheld, "registry_mirrors")
 }
 
 // envFiles reports no failure, because the advice then warns that the paths are unknown.
-func envFiles(s *collect.Session, p *collect.DockerPlace) []byte {
-	out, err := collect.RunOn(s.Isolated(), collect.WithFallback(s, p), "docker-env-files")
+func envFiles(s *session.Session, p *docker.DockerPlace) []byte {
+	out, err := docker.RunOn(s.Isolated(), docker.WithFallback(s, p), "docker-env-files")
 	if err != nil {
 		return nil
 	}
@@ -172,8 +174,8 @@ func envFiles(s *collect.Session, p *collect.DockerPlace) []byte {
 }
 
 // gaps gives each reason once for which running containers may be missing.
-func gaps(places []*collect.DockerPlace) (lines []string) {
-	reasonOf := func(p *collect.DockerPlace) string {
+func gaps(places []*docker.DockerPlace) (lines []string) {
+	reasonOf := func(p *docker.DockerPlace) string {
 		var reasons []string
 		if p.Place.Containers == nil && (p.Err != nil || p.Place.Status == model.PlaceNodeOffline || p.Place.Status == model.PlaceOK) {
 			reasons = append(reasons, p.Place.Reason, p.Place.Note)
@@ -185,7 +187,7 @@ func gaps(places []*collect.DockerPlace) (lines []string) {
 	}
 	for reason, group := range show.Groups(places, reasonOf) {
 		if reason != "" {
-			lines = append(lines, show.Few(show.Each(group, (*collect.DockerPlace).Name))+": "+show.Clean(reason))
+			lines = append(lines, show.Few(show.Each(group, (*docker.DockerPlace).Name))+": "+show.Clean(reason))
 		}
 	}
 	return lines

@@ -6,11 +6,13 @@ import (
 	"path/filepath"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
 	"pvelens/tools/model/imageupdates"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -37,7 +39,7 @@ func (k KnownVersions) Of(c model.Container) (version string, isRead bool) {
 }
 
 // RememberedVersions sends no command.
-func RememberedVersions(s *collect.Session) KnownVersions {
+func RememberedVersions(s *session.Session) KnownVersions {
 	known := KnownVersions{}
 	if !baseline.Kept(s) {
 		return known
@@ -49,10 +51,10 @@ func RememberedVersions(s *collect.Session) KnownVersions {
 }
 
 // ReadVersions adds the images of runtimes that have answered to the remembered ones.
-func ReadVersions(s *collect.Session, places []*collect.DockerPlace) KnownVersions {
+func ReadVersions(s *session.Session, places []*docker.DockerPlace) KnownVersions {
 	known := RememberedVersions(s)
-	places = show.Only(places, func(p *collect.DockerPlace) bool { return len(p.Containers) > 0 })
-	for _, read := range collect.Each(places, func(p *collect.DockerPlace) KnownVersions {
+	places = show.Only(places, func(p *docker.DockerPlace) bool { return len(p.Containers) > 0 })
+	for _, read := range concurrent.Each(places, func(p *docker.DockerPlace) KnownVersions {
 		_, versions := readImages(s, p)
 		return versions
 	}) {
@@ -75,7 +77,7 @@ func versionsOf(containers []model.Container, daemon *imageupdates.Daemon) Known
 	return known
 }
 
-func remember(s *collect.Session, read KnownVersions) {
+func remember(s *session.Session, read KnownVersions) {
 	if !baseline.Kept(s) || len(read) == 0 || os.MkdirAll(s.History, 0o700) != nil {
 		return
 	}

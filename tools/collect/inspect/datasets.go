@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/model"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,11 +21,11 @@ func (r *reader) datasets() {
 	if r.entry == nil {
 		return
 	}
-	pools, err := collect.FindQueryablePools(r.s, r.Cluster, r.entry)
+	pools, err := storages.FindQueryablePools(r.s, r.Cluster, r.entry)
 	r.miss(err)
 	var all []parse.Dataset
 	if len(pools) > 0 {
-		all = collect.Tell(r.s, r.entry, "zfs-list", machine.Datasets, pools...).Value
+		all = session.Tell(r.s, r.entry, "zfs-list", machine.Datasets, pools...).Value
 	}
 	switch {
 	case r.Guest == nil:
@@ -109,7 +111,7 @@ func (t diskTracer) tracePath(file string) bool {
 			t.holders[d.Name] = true
 		}
 	}
-	switch mount := model.MountOf(collect.ReadMounts(t.s, t.Cluster, t.Node), file); {
+	switch mount := model.MountOf(inventory.ReadMounts(t.s, t.Cluster, t.Node), file); {
 	case mount == nil:
 		return false
 	case mount.Type == "zfs":

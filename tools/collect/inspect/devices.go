@@ -3,10 +3,11 @@ package inspect
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,20 +27,20 @@ func (r *reader) devices() {
 }
 
 func (r *reader) readHardware(h *facts.Hardware) {
-	var pci collect.Heard[[]parse.PCIDevice]
-	var usb collect.Heard[parse.NodeHardware]
-	var paths collect.Heard[[]string]
-	collect.Together(
+	var pci session.Heard[[]parse.PCIDevice]
+	var usb session.Heard[parse.NodeHardware]
+	var paths session.Heard[[]string]
+	concurrent.Together(
 		func() {
-			if pci = collect.Tell(r.s, r.entry, "node-pci", parse.PCIDevices); pci.Ok {
-				h.USBDrivers = collect.Tell(r.s, r.entry, "node-pci", machine.USBDrivers).Value
+			if pci = session.Tell(r.s, r.entry, "node-pci", parse.PCIDevices); pci.Ok {
+				h.USBDrivers = session.Tell(r.s, r.entry, "node-pci", machine.USBDrivers).Value
 			}
 		},
-		func() { usb = collect.Tell(r.s, r.entry, "node-hardware", parse.ReadNodeHardware) },
+		func() { usb = session.Tell(r.s, r.entry, "node-hardware", parse.ReadNodeHardware) },
 		func() {
-			paths = collect.Tell(r.s, r.entry, "node-devices", parse.DevicePaths)
+			paths = session.Tell(r.s, r.entry, "node-devices", parse.DevicePaths)
 			if slices.Contains(paths.Value, "/dev/dri/by-path") || slices.Contains(paths.Value, "/dev/serial/by-id") {
-				h.Links = collect.Told(r.s, r.entry, "node-device-modes", parse.NodeDeviceModes, r.s.Tolerate).Value
+				h.Links = session.Told(r.s, r.entry, "node-device-modes", parse.NodeDeviceModes, r.s.Tolerate).Value
 				h.GPUFiles = machine.GPUFiles(h.Links)
 			}
 		},

@@ -3,10 +3,13 @@ package inspect
 import (
 	"path"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/busybox"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,7 +29,7 @@ func (r *reader) directories() {
 
 func (r *reader) tolerate(err error, consequence string) {
 	if err != nil {
-		r.s.Tolerate(r.Node, collect.Wrapf(err, "%s", consequence))
+		r.s.Tolerate(r.Node, session.Wrapf(err, "%s", consequence))
 	}
 }
 
@@ -40,19 +43,19 @@ func (r *reader) usedSpace() (map[string]int64, error) {
 	}
 	switch {
 	case r.Guest == nil:
-		filesystems, err := collect.Hear(r.s, r.entry, "node-df", parse.DF)
+		filesystems, err := session.Hear(r.s, r.entry, "node-df", parse.DF)
 		for _, f := range filesystems {
 			add(f.Target, f.Used)
 		}
 		return used, err
 	case r.Guest.Type == "lxc":
-		filesystems, err := collect.ReadContainerFilesystems(r.s, r.entry, r.Guest)
+		filesystems, err := lxc.ReadFilesystems(r.s, r.entry, r.Guest)
 		for _, f := range filesystems {
 			add(f.Mountpoint, &f.Used)
 		}
 		return used, err
 	}
-	measured, _, err := collect.ReadVMFilesystems(r.s, r.entry, r.Guest)
+	measured, _, err := vm.ReadFilesystems(r.s, r.entry, r.Guest)
 	if measured != nil {
 		for _, f := range measured.Filesystems {
 			add(f.Mountpoint, f.Used)
@@ -63,7 +66,7 @@ func (r *reader) usedSpace() (map[string]int64, error) {
 
 func (r *reader) mountPoints() ([]string, error) {
 	if r.Guest == nil {
-		mounts, err := collect.Hear(r.s, r.entry, "mounts", machine.NodeMounts)
+		mounts, err := session.Hear(r.s, r.entry, "mounts", machine.NodeMounts)
 		return show.Each(mounts, func(m machine.Mount) string { return m.Target }), err
 	}
 	system, err := guestSystem(r.s, r.Guest)
@@ -77,18 +80,18 @@ func (r *reader) mountPoints() ([]string, error) {
 // which can name a file.
 func (r *reader) tree() (machine.Tree, error) {
 	const command, timedOut = "directories", 124
-	var out collect.Output
+	var out session.Output
 	var err error
 	if r.Guest == nil {
-		out, err = collect.RunOn(r.s, collect.NewDockerHost(r.entry), command)
+		out, err = docker.RunOn(r.s, docker.NewDockerHost(r.entry), command)
 	} else {
 		out, err = r.runInGuest(command)
 	}
 	isCutOff := out.Exit == timedOut && !out.Truncated
 	switch {
 	case isCutOff:
-	case err != nil && r.Guest != nil && r.Guest.Type == "qemu" && collect.AsError(err).Code == show.Internal:
-		return machine.Tree{}, collect.Wrapf(err, "its disks were not measured").
+	case err != nil && r.Guest != nil && r.Guest.Type == "qemu" && session.AsError(err).Code == show.Internal:
+		return machine.Tree{}, session.Wrapf(err, "its disks were not measured").
 			WithHint("a VM with many files needs an SSH destination of its own; `pvelens init` adds one")
 	case err != nil:
 		return machine.Tree{}, err
@@ -97,26 +100,26 @@ func (r *reader) tree() (machine.Tree, error) {
 	case r.Guest != nil && (len(out.Stdout) == 0 || out.Exit > 1):
 		return machine.Tree{}, r.failure(out, "find")
 	case len(out.Stdout) == 0 || out.Exit > 1:
-		return machine.Tree{}, collect.Errorf(show.Internal, "%s gave no result (exit status %d)", out.Form.ID, out.Exit)
+		return machine.Tree{}, session.Errorf(show.Internal, "%s gave no result (exit status %d)", out.Form.ID, out.Exit)
 	}
 	mountPoints, err := r.mountPoints()
 	r.tolerate(err, "bind mounts may count twice")
 	tree, err := machine.ParseTree(out.Stdout, isCutOff, mountPoints...)
 	switch {
 	case err != nil:
-		return tree, collect.Unread(out.Form.ID, err)
+		return tree, session.Unread(out.Form.ID, err)
 	case isCutOff:
 		return tree, timeLimitError(tree).About(r.out.Subject)
 	case out.Exit != 0:
-		return tree, collect.Errorf(show.Internal, "some files could not be read, so sizes may be too small").About(r.out.Subject)
+		return tree, session.Errorf(show.Internal, "some files could not be read, so sizes may be too small").About(r.out.Subject)
 	}
 	return tree, nil
 }
 
-func timeLimitError(tree machine.Tree) *collect.Error {
+func timeLimitError(tree machine.Tree) *session.Error {
 	const hint = "ask again, because the kernel has cached what was read; a share that does not respond also blocks the search"
 	if tree.Unfinished == "" {
-		return collect.Errorf(show.Timeout, "the time limit left out all directories").WithHint(hint)
+		return session.Errorf(show.Timeout, "the time limit left out all directories").WithHint(hint)
 	}
 	var finished []string
 	for _, d := range tree.Directories {
@@ -128,5 +131,5 @@ func timeLimitError(tree machine.Tree) *collect.Error {
 	if finished != nil {
 		rest = "some or all of each top-level directory except " + show.Join(", ", finished...)
 	}
-	return collect.Errorf(show.Timeout, "the time limit ended the search in %s, and left out %s", show.ID(show.Clean(tree.Unfinished)), rest).WithHint(hint)
+	return session.Errorf(show.Timeout, "the time limit ended the search in %s, and left out %s", show.ID(show.Clean(tree.Unfinished)), rest).WithHint(hint)
 }

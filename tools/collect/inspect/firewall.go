@@ -1,26 +1,28 @@
 package inspect
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/model/firewall"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/machine"
 	"pvelens/tools/parse/netfilter"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // GuestsWithFirewall returns the guests that have settings in the Proxmox firewall. Nothing inside them is read.
-func GuestsWithFirewall(s *collect.Session, inv *collect.Inventory) (targets []Target) {
+func GuestsWithFirewall(s *session.Session, inv *inventory.Inventory) (targets []Target) {
 	for _, c := range inv.Clusters {
-		config, err := collect.Hear(s.Isolated(), c.Server, "firewall-config", firewall.ParseForListing)
+		config, err := session.Hear(s.Isolated(), c.Server, "firewall-config", firewall.ParseForListing)
 		if err != nil {
 			continue // reading its nodes reports that
 		}
 		for _, p := range inv.Places(c) {
 			if config.HasGuest(p.VMID) {
-				targets = append(targets, Target{Site: collect.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true, fromOutside: true})
+				targets = append(targets, Target{Site: inventory.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true, fromOutside: true})
 			}
 		}
 	}
@@ -38,12 +40,12 @@ func (r *reader) firewall() {
 	}
 	var rules netfilter.Rules
 	var err error
-	collect.Together(r.proxmoxFirewall, func() { rules, err = r.guestRules() })
+	concurrent.Together(r.proxmoxFirewall, func() { rules, err = r.guestRules() })
 	r.out.Chains, r.out.EmptyChains = rules.Chains()
 	r.out.ChainsRead = err == nil && !rules.IsPartial()
 	switch {
-	case collect.CauseOf(err) == show.CauseNotInspectable:
-		r.out.ChainsNote = show.Sentence("No rules were read inside the guest: " + collect.AsError(err).Message)
+	case session.CauseOf(err) == show.CauseNotInspectable:
+		r.out.ChainsNote = show.Sentence("No rules were read inside the guest: " + session.AsError(err).Message)
 	case err != nil:
 		r.miss(err)
 	case rules.HasLegacyTables:
@@ -58,9 +60,9 @@ func (r *reader) firewall() {
 func (r *reader) proxmoxFirewall() {
 	filter := firewall.Filter{Node: firewall.Node{Name: r.Node}}
 	var err error
-	collect.Together(
+	concurrent.Together(
 		func() {
-			filter.Config, err = collect.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.ParseForListing)
+			filter.Config, err = session.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.ParseForListing)
 		},
 		func() {
 			if r.Cluster.Firewalls[0].On {
@@ -69,7 +71,7 @@ func (r *reader) proxmoxFirewall() {
 		},
 	)
 	if err == nil && r.Cluster.Firewalls[0].On { // then cluster.fw must have been read
-		_, err = collect.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.Parse)
+		_, err = session.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.Parse)
 	}
 	if err != nil {
 		r.miss(err)
@@ -82,7 +84,7 @@ func (r *reader) proxmoxFirewall() {
 	r.out.Firewall = facts.ProxmoxFirewall(filter, nics)
 	if doubt := filter.SwitchDoubt(); doubt != "" {
 		r.out.Proxmox = nil
-		r.miss(collect.Errorf(show.Unsupported, "it is unknown whether the firewall is on: %s", doubt))
+		r.miss(session.Errorf(show.Unsupported, "it is unknown whether the firewall is on: %s", doubt))
 	}
 }
 
@@ -104,7 +106,7 @@ func (r *reader) guestRules() (netfilter.Rules, error) {
 	}
 	rules, err := netfilter.Parse(out.Stdout)
 	if err != nil {
-		return rules, collect.Unread(out.Form.ID, err)
+		return rules, session.Unread(out.Form.ID, err)
 	}
 	rules.HasLegacyTables = netfilter.WarnsOfLegacyTables(out.Stderr)
 	return rules, nil

@@ -1,11 +1,12 @@
 package inspect
 
 import (
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/forwarding"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse/machine"
 	"pvelens/tools/parse/netfilter"
+	"pvelens/tools/session"
 )
 
 // tablesWithForwarding returns a guest's tables, and sets whether it forwards. The tables stand without that.
@@ -16,7 +17,7 @@ func (r *reader) tablesWithForwarding() (tables machine.Tables, err error) {
 	var settings netfilter.Forwarding
 	var unread error
 	quiet, isVM := r.s.Isolated(), r.Guest.Type != "lxc"
-	collect.Together(func() { tables, err = r.kernelTables() }, func() {
+	concurrent.Together(func() { tables, err = r.kernelTables() }, func() {
 		if isVM {
 			settings, unread = forwarding.OfGuest(quiet, r.Guest)
 		} else {
@@ -31,7 +32,7 @@ func (r *reader) tablesWithForwarding() (tables machine.Tables, err error) {
 		}
 	}
 	if r.out.Forwarding = facts.ForwardingOf(settings); settings == nil && err == nil {
-		r.s.Note(r.Node, collect.Wrapf(unread, "IP forwarding"))
+		r.s.Note(r.Node, session.Wrapf(unread, "IP forwarding"))
 	}
 	return tables, err
 }

@@ -6,17 +6,20 @@ import (
 	"cmp"
 	"sync"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Target is a node, or a guest on it.
 type Target struct {
-	collect.Site
-	Guest *collect.Place
+	inventory.Site
+	Guest *inventory.Place
 	// Optional is set for a guest that nobody named. A limit there is reported, but leaves the result complete.
 	Optional bool
 	// fromOutside is set for a guest of which only the cluster's files are read.
@@ -24,35 +27,35 @@ type Target struct {
 }
 
 // Needs returns what the inventory must hold for a topic.
-func Needs(topic facts.Topic) collect.Need {
+func Needs(topic facts.Topic) inventory.Need {
 	switch topic {
 	case facts.DatasetsTopic, facts.DevicesTopic:
-		return collect.NeedConfigs | collect.NeedCluster
+		return inventory.NeedConfigs | inventory.NeedCluster
 	case facts.FirewallTopic:
-		return collect.NeedConfigs | collect.NeedPools
+		return inventory.NeedConfigs | inventory.NeedPools
 	}
-	return collect.NeedConfigs
+	return inventory.NeedConfigs
 }
 
 // Nodes returns all nodes of an inventory, which may be nil.
-func Nodes(inv *collect.Inventory) (targets []Target) {
+func Nodes(inv *inventory.Inventory) (targets []Target) {
 	if inv == nil {
 		return nil
 	}
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
-			targets = append(targets, Target{Site: collect.Site{Cluster: c, Node: node}})
+			targets = append(targets, Target{Site: inventory.Site{Cluster: c, Node: node}})
 		}
 	}
 	return targets
 }
 
 // RunningGuests returns the guests of an inventory that are not known to be off.
-func RunningGuests(inv *collect.Inventory) (targets []Target) {
+func RunningGuests(inv *inventory.Inventory) (targets []Target) {
 	for _, c := range inv.Clusters {
 		for _, p := range inv.Places(c) {
-			if !p.Template && p.Config != nil && !collect.NewDockerPlace(p).Off() {
-				targets = append(targets, Target{Site: collect.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true})
+			if !p.Template && p.Config != nil && !docker.NewDockerPlace(p).Off() {
+				targets = append(targets, Target{Site: inventory.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true})
 			}
 		}
 	}
@@ -60,7 +63,7 @@ func RunningGuests(inv *collect.Inventory) (targets []Target) {
 }
 
 // Read returns a topic of each target, and reports to s what it could not read.
-func Read(s *collect.Session, inv *collect.Inventory, targets []Target, topic facts.Topic) *facts.Result {
+func Read(s *session.Session, inv *inventory.Inventory, targets []Target, topic facts.Topic) *facts.Result {
 	read := map[facts.Topic]func(*reader){
 		facts.NetworkTopic:  (*reader).network,
 		facts.FirewallTopic: (*reader).firewall,
@@ -77,16 +80,16 @@ func Read(s *collect.Session, inv *collect.Inventory, targets []Target, topic fa
 // A reader fills in the facts of one machine.
 type reader struct {
 	Target
-	s   *collect.Session
-	inv *collect.Inventory
+	s   *session.Session
+	inv *inventory.Inventory
 	// entry is nil if the node cannot be reached. The cluster's files can be read even then.
-	entry   *collect.Entry
+	entry   *session.Entry
 	out     facts.Machine
 	lacking sync.Once
 }
 
-func readEach(s *collect.Session, inv *collect.Inventory, targets []Target, read func(*reader)) []facts.Machine {
-	return collect.Each(targets, func(t Target) facts.Machine {
+func readEach(s *session.Session, inv *inventory.Inventory, targets []Target, read func(*reader)) []facts.Machine {
+	return concurrent.Each(targets, func(t Target) facts.Machine {
 		r := &reader{Target: t, s: s.Isolated(), inv: inv}
 		cluster := inv.Label(t.Cluster)
 		r.out.Subject, r.out.Name = model.Subject(cluster, "node", t.Node), show.Node(cluster, show.ID(t.Node))
@@ -104,11 +107,11 @@ func readEach(s *collect.Session, inv *collect.Inventory, targets []Target, read
 			}
 			switch {
 			case r.s.IsComplete():
-				s.Note(t.Node, (*collect.Error)(&problem))
+				s.Note(t.Node, (*session.Error)(&problem))
 			case t.Optional:
-				s.Tolerate(t.Node, (*collect.Error)(&problem))
+				s.Tolerate(t.Node, (*session.Error)(&problem))
 			default:
-				s.Miss(t.Node, (*collect.Error)(&problem))
+				s.Miss(t.Node, (*session.Error)(&problem))
 			}
 		}
 		return show.Cleaned(r.out)
@@ -124,10 +127,10 @@ func (r *reader) lacks(what string) {
 
 // guests returns the target if it is a guest, or else the guests on it.
 func (r *reader) guests() (guests []facts.Guest) {
-	places := []*collect.Place{r.Guest}
+	places := []*inventory.Place{r.Guest}
 	if r.Guest == nil {
-		type key struct{ cluster *collect.Cluster }
-		places, _ = collect.Once(r.s, key{r.Cluster}, func() ([]*collect.Place, error) { return r.inv.Places(r.Cluster), nil })
+		type key struct{ cluster *inventory.Cluster }
+		places, _ = session.Once(r.s, key{r.Cluster}, func() ([]*inventory.Place, error) { return r.inv.Places(r.Cluster), nil })
 	}
 	for _, p := range places {
 		switch {
@@ -143,29 +146,29 @@ func (r *reader) guests() (guests []facts.Guest) {
 
 // notInspectable is the error for what the guest cannot show by its nature.
 func (r *reader) notInspectable(reason string) error {
-	return collect.NotInspectable(r.Guest.Subject(), reason)
+	return session.NotInspectable(r.Guest.Subject(), reason)
 }
 
 func (r *reader) guestIsOff() bool { return r.Guest.Status == model.Stopped || r.Guest.Asleep() }
 
-func (r *reader) runInGuest(command machine.GuestCommand) (collect.Output, error) {
+func (r *reader) runInGuest(command machine.GuestCommand) (session.Output, error) {
 	if r.guestIsOff() {
-		return collect.Output{}, r.notInspectable(r.Guest.Who() + " is " + r.Guest.Status + ", so nothing inside it can be read")
+		return session.Output{}, r.notInspectable(r.Guest.Who() + " is " + r.Guest.Status + ", so nothing inside it can be read")
 	}
-	return collect.RunOn(r.s, collect.NewDockerPlace(r.Guest), string(command))
+	return docker.RunOn(r.s, docker.NewDockerPlace(r.Guest), string(command))
 }
 
 // failure is the error for a command that printed nothing of use.
-func (r *reader) failure(out collect.Output, program string) error {
+func (r *reader) failure(out session.Output, program string) error {
 	const notInstalled, notEntered = 127, 255
 	// Only lxc-attach and qm are quoted. A program in the guest can name a file in its errors.
-	if denied := collect.Failure(out); out.Exit == notEntered && denied != nil && denied.Code == show.PermissionDenied {
+	if denied := session.Failure(out); out.Exit == notEntered && denied != nil && denied.Code == show.PermissionDenied {
 		return denied
 	}
 	if out.Exit == notInstalled {
 		return r.notInspectable(program + " is not installed in it")
 	}
-	return collect.Errorf(show.Unsupported, "%s gave no result in the guest (exit status %d)", program, out.Exit).About(r.Guest.Subject())
+	return session.Errorf(show.Unsupported, "%s gave no result in the guest (exit status %d)", program, out.Exit).About(r.Guest.Subject())
 }
 
 func (r *reader) kernelTables() (machine.Tables, error) {
@@ -178,12 +181,12 @@ func (r *reader) kernelTables() (machine.Tables, error) {
 	}
 	tables, err := machine.ParseTables(out.Stdout, out.Stderr)
 	if err != nil {
-		return machine.Tables{}, collect.Unread(out.Form.ID, err)
+		return machine.Tables{}, session.Unread(out.Form.ID, err)
 	}
 	return tables, nil
 }
 
 // mayFallBack reports whether older commands could read a part of what a guest has not shown.
 func (r *reader) mayFallBack(err error) bool {
-	return !r.guestIsOff() && (collect.CauseOf(err).IsLimit() || collect.AsError(err).Code == show.Unsupported)
+	return !r.guestIsOff() && (session.CauseOf(err).IsLimit() || session.AsError(err).Code == show.Unsupported)
 }

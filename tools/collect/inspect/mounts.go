@@ -1,10 +1,12 @@
 package inspect
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 )
 
 func (r *reader) mounts() {
@@ -14,8 +16,8 @@ func (r *reader) mounts() {
 	if r.Guest == nil {
 		var table []machine.Mount
 		var fstab []parse.SystemMount
-		collect.Together(
-			func() { table = collect.Tell(r.s, r.entry, "mounts", machine.NodeMounts).Value },
+		concurrent.Together(
+			func() { table = session.Tell(r.s, r.entry, "mounts", machine.NodeMounts).Value },
 			func() { fstab = r.nodeFstab() },
 		)
 		r.out.Mounts = append(facts.Mounts(table), facts.UnmountedOnNode(fstab, table)...)
@@ -28,10 +30,10 @@ func (r *reader) mounts() {
 	r.miss(err)
 	var system parse.GuestSystem
 	if err == nil {
-		system.Fstab, err = collect.ReadFstab(r.s, r.entry, r.Guest)
+		system.Fstab, err = guestos.ReadFstab(r.s, r.entry, r.Guest)
 		r.missFstab(err)
 	} else if r.mayFallBack(err) {
-		system, _ = collect.ReadSystem(r.s.Isolated(), r.entry, r.Guest) // the result is incomplete already
+		system, _ = guestos.ReadSystem(r.s.Isolated(), r.entry, r.Guest) // the result is incomplete already
 		for _, m := range system.Mounts {
 			tables.Mounts = append(tables.Mounts, machine.Mount{Target: m.Target, Type: m.Type, ReadOnly: m.ReadOnly})
 		}
@@ -40,7 +42,7 @@ func (r *reader) mounts() {
 }
 
 func (r *reader) nodeFstab() []parse.SystemMount {
-	all, err := collect.Hear(r.s, r.entry, "node-fstab", parse.ReadGuestSystems)
+	all, err := session.Hear(r.s, r.entry, "node-fstab", parse.ReadGuestSystems)
 	r.missFstab(err)
 	return all.ByInit[""].Fstab
 }

@@ -4,16 +4,20 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 )
 
 // Searchable returns the interfaces and devices of all nodes, with their guests.
-func Searchable(s *collect.Session, inv *collect.Inventory, withPortVLANs bool) []facts.Machine {
+func Searchable(s *session.Session, inv *inventory.Inventory, withPortVLANs bool) []facts.Machine {
 	result := facts.Result{Machines: readEach(s, inv, Nodes(inv), func(r *reader) {
-		collect.Together(r.nodeInterfaces, r.devices)
+		concurrent.Together(r.nodeInterfaces, r.devices)
 		if withPortVLANs {
 			r.addPortVLANs()
 		}
@@ -25,7 +29,7 @@ func Searchable(s *collect.Session, inv *collect.Inventory, withPortVLANs bool) 
 func (r *reader) network() {
 	switch {
 	case r.Guest != nil:
-		collect.Together(r.guestNetwork, func() { r.readWiring() })
+		concurrent.Together(r.guestNetwork, func() { r.readWiring() })
 	case r.entry == nil:
 		r.nodeInterfaces()
 	default:
@@ -37,14 +41,14 @@ func (r *reader) network() {
 func (r *reader) readWiring() []facts.Interface {
 	var links []machine.Link
 	if r.entry != nil {
-		links = collect.Tell(r.s, r.entry, "addresses", machine.NodeLinks).Value
+		links = session.Tell(r.s, r.entry, "addresses", machine.NodeLinks).Value
 	}
 	interfaces := facts.Interfaces(links)
 	if slices.ContainsFunc(links, facts.InOVS) {
-		interfaces = facts.OVSInterfaces(links, collect.Told(r.s, r.entry, "node-config", parse.ParseNodeConfig, r.s.Tolerate).Value)
+		interfaces = facts.OVSInterfaces(links, session.Told(r.s, r.entry, "node-config", parse.ParseNodeConfig, r.s.Tolerate).Value)
 	}
 	readSDN := func() *parse.SDN {
-		return collect.Told(r.s, r.Cluster.Server, "sdn", parse.ParseSDN, r.s.Tolerate).Value
+		return session.Told(r.s, r.Cluster.Server, "sdn", parse.ParseSDN, r.s.Tolerate).Value
 	}
 	r.out.Segments = facts.Segments(r.guests(), interfaces, readSDN)
 	return interfaces
@@ -54,19 +58,19 @@ func (r *reader) nodeInterfaces() { r.out.Interfaces = r.readWiring() }
 
 func (r *reader) nodeNetwork() {
 	var cards map[string]parse.CardState
-	collect.Together(
+	concurrent.Together(
 		func() {
 			r.nodeInterfaces()
 			r.addPortVLANs()
 		},
-		func() { r.out.Routes = facts.Routes(collect.Tell(r.s, r.entry, "routes", parse.Routes).Value) },
+		func() { r.out.Routes = facts.Routes(session.Tell(r.s, r.entry, "routes", parse.Routes).Value) },
 		func() {
-			if network := collect.Told(r.s, r.entry, "node-network", parse.ParseNodeNetwork, r.s.Tolerate); network.Ok {
+			if network := session.Told(r.s, r.entry, "node-network", parse.ParseNodeNetwork, r.s.Tolerate); network.Ok {
 				cards, r.out.Forwarding = network.Value.Cards, facts.ForwardingOf(network.Value.Forwarding)
 			}
 		},
 		func() {
-			if logs := collect.Tell(r.s, r.entry, "node-logs", parse.ParseNodeLogs); logs.Ok {
+			if logs := session.Tell(r.s, r.entry, "node-logs", parse.ParseNodeLogs); logs.Ok {
 				r.out.DNS = &machine.DNS{Servers: logs.Value.Nameservers}
 			}
 		},
@@ -89,7 +93,7 @@ func (r *reader) addPortVLANs() {
 		return
 	}
 	vlans := map[string][]string{}
-	for _, port := range collect.Tell(r.s, r.entry, "bridge-vlans", parse.BridgeVLANs).Value {
+	for _, port := range session.Tell(r.s, r.entry, "bridge-vlans", parse.BridgeVLANs).Value {
 		for _, vlan := range port.VLANs {
 			vlans[port.Name] = append(vlans[port.Name], vlan.String())
 		}
@@ -127,7 +131,7 @@ func (r *reader) guestNetwork() {
 func (r *reader) addBasicNetwork(tables *machine.Tables) {
 	quiet := r.s.Isolated()
 	if tables.Links == nil {
-		interfaces, _ := collect.ReadInterfaces(quiet, r.Guest)
+		interfaces, _ := networks.ReadInterfaces(quiet, r.Guest)
 		for _, i := range interfaces {
 			tables.Links = append(tables.Links, machine.Link{Name: i.Name, MAC: i.MAC, Addresses: i.Addresses})
 		}
@@ -136,13 +140,13 @@ func (r *reader) addBasicNetwork(tables *machine.Tables) {
 		return
 	}
 	if tables.DNS == nil {
-		resolvers, _ := collect.ReadResolvers(quiet, r.entry)
+		resolvers, _ := lxc.ReadResolvers(quiet, r.entry)
 		if own, found := resolvers[r.Guest.VMID]; found {
 			tables.DNS = &machine.DNS{Servers: own.Servers, Upstreams: own.ResolvedServers}
 		}
 	}
 	if tables.Routes == nil {
-		networks, _ := collect.ReadContainerNetworks(quiet, r.entry)
+		networks, _ := lxc.ReadNetworks(quiet, r.entry)
 		for _, route := range networks[r.Guest.VMID].Routes {
 			if route.Destination.IsUnspecified() && !route.Gateway.IsUnspecified() {
 				tables.Routes = append(tables.Routes, parse.Route{Gateways: []netip.Addr{route.Gateway}, Devs: []string{route.Interface}})

@@ -1,15 +1,15 @@
 package inspect
 
 import (
-	"pvelens/tools/collect"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 )
 
 func (r *reader) packages() {
 	switch {
 	case r.entry == nil:
 	case r.Guest == nil:
-		r.out.Packages = collect.Tell(r.s, r.entry, "package-states", machine.NodePackages).Value
+		r.out.Packages = session.Tell(r.s, r.entry, "package-states", machine.NodePackages).Value
 	default:
 		packages, err := r.guestPackages()
 		r.miss(err)
@@ -30,7 +30,7 @@ func (r *reader) guestPackages() ([]machine.Package, error) {
 	}
 	packages, err := machine.GuestPackages(out.Stdout)
 	if err != nil {
-		return nil, collect.Unread(out.Form.ID, err)
+		return nil, session.Unread(out.Form.ID, err)
 	}
 	return packages, nil
 }

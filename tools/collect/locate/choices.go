@@ -3,7 +3,8 @@ package locate
 import (
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -14,7 +15,7 @@ func (t Target) Choice() show.Choice {
 }
 
 func ambiguous(text string, found []Target) error {
-	return collect.Ambiguous(text, show.Each(found, Target.Choice)...)
+	return inventory.Ambiguous(text, show.Each(found, Target.Choice)...)
 }
 
 // Inexact is the error for a text that has led to a target without naming it.
@@ -23,7 +24,7 @@ func Inexact(text string, closest Target) error {
 		closest = Target{Machine: closest.Machine}
 	}
 	choice := closest.Choice()
-	e := collect.Errorf(show.NotFound, "nothing matches %s exactly; the closest is %s", show.Quote(text), choice.Label)
+	e := session.Errorf(show.NotFound, "nothing matches %s exactly; the closest is %s", show.Quote(text), choice.Label)
 	e.Choices = &show.Choices{Name: text, Items: []show.Choice{choice}}
 	e.Sought = SoughtBy(text)
 	if strings.Contains(strings.TrimPrefix(text, string(e.Sought.Kind)+"/"), "/") {
@@ -34,8 +35,8 @@ func Inexact(text string, closest Target) error {
 
 // choicesOf returns the matches that the error for an ambiguous name lists, and nil for any other.
 func choicesOf(err error) []show.Choice {
-	if err == nil || collect.AsError(err).Choices == nil {
+	if err == nil || session.AsError(err).Choices == nil {
 		return nil
 	}
-	return collect.AsError(err).Choices.Items
+	return session.AsError(err).Choices.Items
 }

@@ -7,14 +7,18 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -32,18 +36,18 @@ type Machine struct {
 	// Gaps lists what could not be read when it was entered.
 	Gaps []show.Problem
 
-	Site   collect.Site   // zero for a Docker host
-	Guest  *collect.Place // nil unless it is a guest
-	Docker *collect.Entry // nil unless it is a Docker host
+	Site   inventory.Site   // zero for a Docker host
+	Guest  *inventory.Place // nil unless it is a guest
+	Docker *session.Entry   // nil unless it is a Docker host
 }
 
 // DockerPlace is nil for a node.
-func (m *Machine) DockerPlace() *collect.DockerPlace {
+func (m *Machine) DockerPlace() *docker.DockerPlace {
 	switch {
 	case m.Guest != nil:
-		return collect.NewDockerPlace(m.Guest)
+		return docker.NewDockerPlace(m.Guest)
 	case m.Docker != nil:
-		return collect.NewDockerHost(m.Docker)
+		return docker.NewDockerHost(m.Docker)
 	}
 	return nil
 }
@@ -79,10 +83,10 @@ func Find(list []services.Service, unit string) *services.Service {
 // A Directory holds the machines of a profile. It enters a VM or queries a container runtime only
 // on demand, because that can cost the node a Perl start. It is not safe for concurrent use.
 type Directory struct {
-	s        *collect.Session
-	inv      *collect.Inventory
+	s        *session.Session
+	inv      *inventory.Inventory
 	machines []*Machine
-	runtimes map[string]*collect.DockerPlace // by subject
+	runtimes map[string]*docker.DockerPlace // by subject
 	// scanned is set if a scan has already read the services and routes of all machines.
 	scanned bool
 	// remembered are the hosts of the baseline.
@@ -94,11 +98,11 @@ type Directory struct {
 
 // Open reads what the nodes show of themselves and their LXC containers. inv needs the guests'
 // configurations and state. What cannot be read leaves the session complete; see [Machine.Gaps].
-func Open(s *collect.Session, inv *collect.Inventory, remembered []services.Host) *Directory {
+func Open(s *session.Session, inv *inventory.Inventory, remembered []services.Host) *Directory {
 	d := outline(s, inv)
 	d.remembered = remembered
 	earlier := model.Index(remembered, func(h *services.Host) string { return h.Subject })
-	collect.Parallel(d.machines, func(_ int, m *Machine) {
+	concurrent.Parallel(d.machines, func(_ int, m *Machine) {
 		switch {
 		case m.Docker != nil:
 			m.State = services.Unknown
@@ -119,7 +123,7 @@ func Open(s *collect.Session, inv *collect.Inventory, remembered []services.Host
 }
 
 // OfScan is [Open] for the hosts of a whole scan.
-func OfScan(s *collect.Session, inv *collect.Inventory, hosts []services.Host) *Directory {
+func OfScan(s *session.Session, inv *inventory.Inventory, hosts []services.Host) *Directory {
 	remembered, _ := baseline.Known(s)
 	d := Open(s, inv, remembered)
 	scanned := model.Index(sites.Survey(s, inv, hosts, remembered), func(h *services.Host) string { return h.Subject })
@@ -161,7 +165,7 @@ func (d *Directory) Enter(machines ...*Machine) { d.enter(machines, false) }
 
 func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 	machines = show.Only(machines, func(m *Machine) bool { return !m.Entered })
-	collect.Parallel(machines, func(_ int, m *Machine) {
+	concurrent.Parallel(machines, func(_ int, m *Machine) {
 		if m.Entered = true; d.scanned {
 			return
 		}
@@ -169,7 +173,7 @@ func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 		var runtimes []model.RuntimeAnswer
 		if place := d.runtimes[m.Subject]; place != nil {
 			wait := d.readAhead(*m, routesFollow)
-			runtimes = collect.Answers(collect.ReadContainers(d.s, []*collect.DockerPlace{place}))
+			runtimes = docker.Answers(docker.ReadContainers(d.s, []*docker.DockerPlace{place}))
 			wait()
 		}
 		switch {
@@ -196,13 +200,13 @@ func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 
 // readFailedUnits asks systemd in the guests, at a Perl start for each VM.
 func (d *Directory) readFailedUnits(machines []*Machine) {
-	collect.Parallel(machines, func(_ int, m *Machine) {
+	concurrent.Parallel(machines, func(_ int, m *Machine) {
 		// The node has already shown the inactive units of an LXC container.
 		if m.Kind != services.VM || !m.Has(services.ProcessesPart) {
 			return
 		}
 		e, _ := m.Site.Cluster.At(m.Site.Node)         // it has answered
-		units, _ := collect.ReadUnits(d.s, e, m.Guest) // without them, fewer names are known
+		units, _ := guestos.ReadUnits(d.s, e, m.Guest) // without them, fewer names are known
 		for _, unit := range units {
 			name := show.Clean(unit.Name)
 			if unit.SubState != "running" && unit.LoadState == "loaded" && Find(m.Known(), name) == nil {
@@ -251,12 +255,12 @@ func (d *Directory) neighbours(address netip.Addr) []*Machine {
 	running := show.Only(d.machines, func(m *Machine) bool {
 		return m.Guest != nil && m.Guest.Config != nil && m.Guest.Status == model.Running
 	})
-	seen := collect.Each(running, func(m *Machine) *Machine {
+	seen := concurrent.Each(running, func(m *Machine) *Machine {
 		e, err := m.Site.Cluster.At(m.Site.Node)
 		if err != nil {
 			return nil
 		}
-		table, _ := collect.Hear(d.s, e, "neighbours", parse.Neighbours) // other sources follow
+		table, _ := session.Hear(d.s, e, "neighbours", parse.Neighbours) // other sources follow
 		for _, n := range table {
 			hasMAC := func(nic parse.GuestNIC) bool { return n.MAC != "" && strings.EqualFold(nic.MAC, n.MAC) }
 			if n.Addr.Unmap() == address && slices.ContainsFunc(m.Guest.Config.Current.AllNICs(), hasMAC) {

@@ -9,11 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/containerhistory"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -22,16 +25,16 @@ import (
 
 // Explain returns an error for a name that was not found with what has become of it, or else with the stopped
 // Docker that may have it. It returns any other error as it is.
-func Explain(s *collect.Session, err error) error {
-	if err == nil || collect.AsError(err).Code != show.NotFound || collect.AsError(err).Sought.Name == "" {
+func Explain(s *session.Session, err error) error {
+	if err == nil || session.AsError(err).Code != show.NotFound || session.AsError(err).Sought.Name == "" {
 		return err
 	}
-	missing := *collect.AsError(err)
+	missing := *session.AsError(err)
 	if fate := Recall(s, missing.Sought); fate != nil {
 		return fate
 	}
 	var stopped []string
-	for _, p := range collect.ListRootRuntimes(s, placesToSearch(s, missing.Sought)) {
+	for _, p := range docker.ListRootRuntimes(s, placesToSearch(s, missing.Sought)) {
 		if isDockerStopped(p) {
 			stopped = append(stopped, p.Name())
 		}
@@ -51,16 +54,16 @@ func Explain(s *collect.Session, err error) error {
 
 // Recall says what has become of a stack, container or guest that was not found. It returns nil if no call has
 // seen one of that name.
-func Recall(s *collect.Session, sought show.Sought) *collect.Error {
+func Recall(s *session.Session, sought show.Sought) *session.Error {
 	s = s.Isolated()
 	if fate := takenDown(s, sought); fate != nil {
 		return fate
 	}
-	hosts := model.Index(survey.Hosts(s, collect.LastInventory(s)), func(h *services.Host) string { return h.Subject })
-	var latest *collect.Error
+	hosts := model.Index(survey.Hosts(s, inventory.Last(s)), func(h *services.Host) string { return h.Subject })
+	var latest *session.Error
 	var latestAt time.Time
 	for _, p := range placesToSearch(s, sought) {
-		seen := collect.LoadSeenContainers(s, p)
+		seen := docker.LoadSeenContainers(s, p)
 		if h := hosts[p.Place.Subject("")]; h != nil {
 			seen = append(seen, seenByScans(s, *h, seen)...)
 		}
@@ -68,8 +71,8 @@ func Recall(s *collect.Session, sought show.Sought) *collect.Error {
 		if matches == nil {
 			continue
 		}
-		last := slices.MaxFunc(matches, func(a, b collect.SeenContainer) int { return a.LastSeen.Compare(b.LastSeen) })
-		if e := fateOf(collect.ListRootRuntime(s, p), kind, last); e != nil && last.LastSeen.After(latestAt) {
+		last := slices.MaxFunc(matches, func(a, b containerhistory.SeenContainer) int { return a.LastSeen.Compare(b.LastSeen) })
+		if e := fateOf(docker.ListRootRuntime(s, p), kind, last); e != nil && last.LastSeen.After(latestAt) {
 			latest, latestAt = e, last.LastSeen
 		}
 	}
@@ -77,43 +80,43 @@ func Recall(s *collect.Session, sought show.Sought) *collect.Error {
 }
 
 // placesToSearch returns none unless a stack or a container may be meant.
-func placesToSearch(s *collect.Session, sought show.Sought) []*collect.DockerPlace {
+func placesToSearch(s *session.Session, sought show.Sought) []*docker.DockerPlace {
 	isOfDocker := sought.Kind == "" || sought.Kind == userinput.KindStack || sought.Kind == userinput.KindContainer
 	if !isOfDocker || !containerName.MatchString(sought.Name) {
 		return nil
 	}
-	return show.Only(collect.AllDockerPlaces(s.Isolated(), collect.LastInventory(s)), func(p *collect.DockerPlace) bool {
+	return show.Only(docker.AllPlaces(s.Isolated(), inventory.Last(s)), func(p *docker.DockerPlace) bool {
 		return sought.Machine == "" || sought.Machine == p.Place.Subject("")
 	})
 }
 
 // seenByScans returns the containers that only the baseline has.
-func seenByScans(s *collect.Session, h services.Host, known []collect.SeenContainer) (seen []collect.SeenContainer) {
+func seenByScans(s *session.Session, h services.Host, known []containerhistory.SeenContainer) (seen []containerhistory.SeenContainer) {
 	record, _ := baseline.Load(s).For(h)
 	for _, c := range record.SeenContainers() {
-		if !slices.ContainsFunc(known, func(other collect.SeenContainer) bool { return other.Name == c.Name }) {
-			seen = append(seen, collect.SeenContainer{Name: c.Name, Stack: c.Container.Project, LastSeen: c.LastSeen})
+		if !slices.ContainsFunc(known, func(other containerhistory.SeenContainer) bool { return other.Name == c.Name }) {
+			seen = append(seen, containerhistory.SeenContainer{Name: c.Name, Stack: c.Container.Project, LastSeen: c.LastSeen})
 		}
 	}
 	return seen
 }
 
 // seenAs prefers a stack to a container.
-func seenAs(seen []collect.SeenContainer, sought show.Sought) (userinput.Kind, []collect.SeenContainer) {
-	members := show.Only(seen, func(c collect.SeenContainer) bool { return strings.EqualFold(c.Stack, sought.Name) })
+func seenAs(seen []containerhistory.SeenContainer, sought show.Sought) (userinput.Kind, []containerhistory.SeenContainer) {
+	members := show.Only(seen, func(c containerhistory.SeenContainer) bool { return strings.EqualFold(c.Stack, sought.Name) })
 	if sought.Kind == userinput.KindStack || sought.Kind == "" && members != nil {
 		return userinput.KindStack, members
 	}
-	return userinput.KindContainer, show.Only(seen, func(c collect.SeenContainer) bool { return alike(c.Name, sought.Name) })
+	return userinput.KindContainer, show.Only(seen, func(c containerhistory.SeenContainer) bool { return alike(c.Name, sought.Name) })
 }
 
-func isDockerStopped(p *collect.DockerPlace) bool {
+func isDockerStopped(p *docker.DockerPlace) bool {
 	return p.Place.HidesContainers || p.Place.Status == model.PlaceDaemonStopped && !p.Place.Idle
 }
 
 // fateOf compares the latest sighting of a stack or container with a place that has been asked. It returns nil
 // if the place has it.
-func fateOf(p *collect.DockerPlace, kind userinput.Kind, last collect.SeenContainer) *collect.Error {
+func fateOf(p *docker.DockerPlace, kind userinput.Kind, last containerhistory.SeenContainer) *session.Error {
 	thing := sighting{kind: kind, name: last.Name, machine: p.Place.Text(), isHost: p.Guest == nil, at: last.LastSeen}
 	isIt := func(c model.Container) bool { return c.Name == last.Name }
 	if kind == userinput.KindStack {
@@ -125,27 +128,27 @@ func fateOf(p *collect.DockerPlace, kind userinput.Kind, last collect.SeenContai
 	case last.Gone, p.ListsDocker():
 		return thing.gone().WithHint("list_guest_containers shows what runs where")
 	case p.Place.HidesContainers, p.Place.Status == model.PlaceDaemonStopped:
-		e := collect.DockerStopped(p.Place.Where)
+		e := docker.DockerStopped(p.Place.Where)
 		e.Message += ", where " + thing.label() + " was last seen" + thing.when()
 		return e
 	case p.Place.Status == model.PlaceGuestStopped:
 		return thing.inStoppedGuest()
 	case p.Err != nil:
-		e := collect.AsError(p.Err)
+		e := session.AsError(p.Err)
 		return thing.unread(e.Code, cmp.Or(p.Place.Reason, e.Message)).WithHint("%s", e.Hint)
 	}
 	return thing.unread(show.Unsupported, cmp.Or(p.Place.Reason, "its Docker does not list all containers"))
 }
 
-func goneGuest(s *collect.Session, sought show.Sought) *collect.Error {
-	inv := collect.LastInventory(s)
+func goneGuest(s *session.Session, sought show.Sought) *session.Error {
+	inv := inventory.Last(s)
 	if inv == nil || sought.Machine != "" || sought.Kind != "" && sought.Kind != userinput.KindGuest {
 		return nil
 	}
 	for _, c := range inv.Clusters {
-		for _, g := range collect.LoadGoneGuests(s, c) {
+		for _, g := range inventory.LoadGoneGuests(s, c) {
 			if strconv.Itoa(g.VMID) == sought.Name || strings.EqualFold(g.Name, sought.Name) {
-				return collect.Errorf(show.NotFound, "%s is gone; it was last seen%s", show.Guest(g.Type, g.VMID, g.Name), sighting{at: g.LastSeen}.when()).
+				return session.Errorf(show.NotFound, "%s is gone; it was last seen%s", show.Guest(g.Type, g.VMID, g.Name), sighting{at: g.LastSeen}.when()).
 					WithCause(show.CauseGone).WithHint("list_guests shows all guests")
 			}
 		}
@@ -154,7 +157,7 @@ func goneGuest(s *collect.Session, sought show.Sought) *collect.Error {
 }
 
 // Sentence turns what has become of a thing into a sentence for a result.
-func Sentence(fate *collect.Error) string {
+func Sentence(fate *session.Error) string {
 	return show.Sentence(strings.ToUpper(fate.Message[:1]) + fate.Message[1:])
 }
 
@@ -174,17 +177,17 @@ func (s sighting) whereAndWhen() string {
 	return s.label() + " was last seen " + show.Either(s.isHost, "on ", "in ") + s.machine + s.when()
 }
 
-func (s sighting) gone() *collect.Error {
-	return collect.Errorf(show.NotFound, "%s is gone from %s%s", s.label(), s.machine, show.If(!s.at.IsZero(), "; it was last seen"+s.when())).WithCause(show.CauseGone)
+func (s sighting) gone() *session.Error {
+	return session.Errorf(show.NotFound, "%s is gone from %s%s", s.label(), s.machine, show.If(!s.at.IsZero(), "; it was last seen"+s.when())).WithCause(show.CauseGone)
 }
 
-func (s sighting) inStoppedGuest() *collect.Error {
-	return collect.Errorf(show.NotFound, "%s, and that guest is stopped", s.whereAndWhen()).
+func (s sighting) inStoppedGuest() *session.Error {
+	return session.Errorf(show.NotFound, "%s, and that guest is stopped", s.whereAndWhen()).
 		WithCause(show.CauseOnlyRemembered).WithHint("start the guest to see what it has")
 }
 
-func (s sighting) unread(code show.Code, reason string) *collect.Error {
-	return collect.Errorf(code, "%s, and could not be checked: %s", s.whereAndWhen(), strings.TrimPrefix(reason, s.machine+": ")).
+func (s sighting) unread(code show.Code, reason string) *session.Error {
+	return session.Errorf(code, "%s, and could not be checked: %s", s.whereAndWhen(), strings.TrimPrefix(reason, s.machine+": ")).
 		WithCause(show.CauseOnlyRemembered)
 }
 
@@ -211,7 +214,7 @@ func (m *Machine) HasRemoved(s services.Service) bool {
 
 // Absence says what has become of a site whose route is gone, or of a target that only earlier scans have
 // seen. It returns nil for any other. text is what led to the target, whose machine must have been entered.
-func (t Target) Absence(s *collect.Session, text string) *collect.Error {
+func (t Target) Absence(s *session.Session, text string) *session.Error {
 	if len(t.Via) > 0 {
 		return goneSite(s, t.Via[0])
 	}
@@ -245,7 +248,7 @@ func (t Target) Absence(s *collect.Session, text string) *collect.Error {
 }
 
 // goneSite returns nil if the proxy has the route.
-func goneSite(s *collect.Session, front Hop) *collect.Error {
+func goneSite(s *session.Session, front Hop) *session.Error {
 	if !front.Route.Gone {
 		return nil
 	}

@@ -5,12 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -34,14 +37,14 @@ func (m Match) IsGuess() bool {
 // Resolve returns the one thing that a text names, and reads as little as it can: nothing for a machine
 // or a storage, and the lists of containers for a stack or a container. inv needs the guests'
 // configurations, their state and the cluster's files, and is nil without nodes.
-func Resolve(s *collect.Session, inv *collect.Inventory, text string) (Match, error) {
-	text, inv = strings.TrimSpace(text), cmp.Or(inv, &collect.Inventory{})
+func Resolve(s *session.Session, inv *inventory.Inventory, text string) (Match, error) {
+	text, inv = strings.TrimSpace(text), cmp.Or(inv, &inventory.Inventory{})
 	d := outline(s, inv)
 	machine, err := d.machineNamed(text)
 	if machine != nil {
 		return matchOf(Target{Machine: machine}), nil
 	}
-	if err != nil && collect.AsError(err).Code == show.Ambiguous {
+	if err != nil && session.AsError(err).Code == show.Ambiguous {
 		return Match{}, err
 	}
 	switch id, at, err := inv.Storage(text); {
@@ -71,22 +74,22 @@ func Resolve(s *collect.Session, inv *collect.Inventory, text string) (Match, er
 }
 
 // outline returns a directory that knows only the inventory.
-func outline(s *collect.Session, inv *collect.Inventory) *Directory {
-	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*collect.DockerPlace{}}
-	for _, place := range collect.ScannedDockerPlaces(d.s, inv) {
+func outline(s *session.Session, inv *inventory.Inventory) *Directory {
+	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*docker.DockerPlace{}}
+	for _, place := range docker.ScannedPlaces(d.s, inv) {
 		d.runtimes[place.Place.Subject("")] = place
 	}
 	hosts := model.Index(survey.Hosts(d.s, inv), func(h *services.Host) string { return h.Subject })
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
-			d.machines = append(d.machines, &Machine{Host: *hosts[model.Subject(inv.Label(c), "node", node)], Site: collect.Site{Cluster: c, Node: node}})
+			d.machines = append(d.machines, &Machine{Host: *hosts[model.Subject(inv.Label(c), "node", node)], Site: inventory.Site{Cluster: c, Node: node}})
 		}
 		for _, p := range inv.Places(c) {
 			template := services.Host{Subject: p.Subject(), Name: p.Name, Who: p.Who(), VMID: p.VMID, Node: p.Node, Cluster: p.Cluster}
-			d.machines = append(d.machines, &Machine{Host: model.ValueOr(hosts[p.Subject()], template), Site: collect.Site{Cluster: c, Node: p.Node}, Guest: p})
+			d.machines = append(d.machines, &Machine{Host: model.ValueOr(hosts[p.Subject()], template), Site: inventory.Site{Cluster: c, Node: p.Node}, Guest: p})
 		}
 	}
-	for _, e := range collect.DockerHosts(s) {
+	for _, e := range inventory.DockerHosts(s) {
 		d.machines = append(d.machines, &Machine{Host: *hosts[model.Where{Host: e.Dest}.Subject("")], Docker: e})
 	}
 	return d
@@ -97,7 +100,7 @@ func outline(s *collect.Session, inv *collect.Inventory) *Directory {
 func (d *Directory) containersNamed(kind userinput.Kind, text string) []Target {
 	machine, name := d.CutMachine(text)
 	among := func(machines ...*Machine) []Target {
-		return slices.Concat(collect.Each(machines, func(m *Machine) []Target {
+		return slices.Concat(concurrent.Each(machines, func(m *Machine) []Target {
 			d.listContainers(m)
 			if kind != "" {
 				return ofKind(m, kind, name)
@@ -126,9 +129,9 @@ func (d *Directory) listContainers(m *Machine) {
 	switch place := d.runtimes[m.Subject]; {
 	case place == nil:
 	case m.Guest != nil:
-		m.Host = survey.ContainersOnly(d.s, m.Guest, collect.ListContainers(d.s, m.Guest))
+		m.Host = survey.ContainersOnly(d.s, m.Guest, docker.ListContainers(d.s, m.Guest))
 	default:
-		m.Host = survey.DockerHost(d.s, m.Docker, collect.Answers(collect.ReadContainers(d.s, []*collect.DockerPlace{place})))
+		m.Host = survey.DockerHost(d.s, m.Docker, docker.Answers(docker.ReadContainers(d.s, []*docker.DockerPlace{place})))
 	}
 }
 
@@ -139,7 +142,7 @@ func (d *Directory) match(text string) (Match, error) {
 		return Match{Kind: userinput.KindSite, Name: listed.Host, Target: server}, nil
 	}
 	t, err := d.Identify(text)
-	if err != nil && collect.AsError(err).Code == show.NotFound {
+	if err != nil && session.AsError(err).Code == show.NotFound {
 		t, err = d.Resembling(text, err)
 	}
 	if err != nil {

@@ -4,11 +4,17 @@ import (
 	"path"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 )
 
 // ExpectDiagnosis makes the directory read ahead in the VMs that it enters. A request to a guest agent
@@ -23,8 +29,8 @@ func (d *Directory) readAhead(m Machine, withRoutes bool) (wait func()) {
 	if m.Kind != services.VM || d.expected == "" && !withRoutes {
 		return func() {}
 	}
-	isMachine := func(vm *collect.Place) bool { return vm.Subject() == m.Subject }
-	return survey.WhenVMListed(d.s, isMachine, func(view *collect.Session, _ *collect.Place, h services.Host) {
+	isMachine := func(vm *inventory.Place) bool { return vm.Subject() == m.Subject }
+	return survey.WhenVMListed(d.s, isMachine, func(view *session.Session, _ *inventory.Place, h services.Host) {
 		listed := m
 		listed.Host = h
 		d.readListed(view, listed, withRoutes)
@@ -32,28 +38,28 @@ func (d *Directory) readAhead(m Machine, withRoutes bool) (wait func()) {
 }
 
 // readListed knows only the list of the VM's containers.
-func (d *Directory) readListed(s *collect.Session, m Machine, withRoutes bool) {
+func (d *Directory) readListed(s *session.Session, m Machine, withRoutes bool) {
 	e, err := m.Site.Cluster.At(m.Site.Node)
-	if err != nil || collect.FindFallbackHost(s, m.Guest) != nil {
+	if err != nil || docker.FindFallbackHost(s, m.Guest) != nil {
 		return
 	}
 	var reads []func()
-	if withRoutes || collect.AreProbesOn(s) {
+	if withRoutes || probes.AreOn(s) {
 		reads = append(reads, func() { sites.ReadAhead(s, m.Guest, m.Host) })
 	}
 	if d.expected != "" && d.mayHoldSubject(&m) {
-		reads = append(reads, func() { collect.ReadCheckup(s, m.Guest) })
+		reads = append(reads, func() { vm.ReadCheckup(s, m.Guest) })
 		// The logs of an outage are read after its probes.
 		if !d.expectsOutage && slices.Contains(m.Runtimes, services.Docker) {
-			reads = append(reads, func() { collect.PreviewLogFiles(s, e, m.Guest) })
+			reads = append(reads, func() { rawlogs.PreviewFiles(s, e, m.Guest) })
 		}
 	}
-	collect.Together(reads...)
+	concurrent.Together(reads...)
 }
 
 // mayHoldSubject reports whether the expected subject is probably a machine, or something in it.
 func (d *Directory) mayHoldSubject(m *Machine) bool {
-	if guest, err := d.inv.Find(collect.Text(d.expected)); err == nil {
+	if guest, err := d.inv.Find(inventory.Text(d.expected)); err == nil {
 		return guest.Subject() == m.Subject
 	}
 	if len(loosely([]*Machine{m}, path.Base(d.expected))) > 0 {

@@ -8,9 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -91,7 +92,7 @@ func (d *Directory) candidates(text string) ([]Target, error) {
 		switch {
 		case m != nil:
 			return []Target{{Machine: m}}, nil
-		case err != nil && collect.AsError(err).Code == show.Ambiguous:
+		case err != nil && session.AsError(err).Code == show.Ambiguous:
 			return nil, err
 		}
 		guestErr = err
@@ -99,7 +100,7 @@ func (d *Directory) candidates(text string) ([]Target, error) {
 	if port, err := userinput.Port(text); err == nil {
 		return d.listeningOn(port), nil
 	} else if strings.HasPrefix(text, ":") && !strings.HasPrefix(text, "::") {
-		return nil, collect.Errorf(show.InvalidArgument, "%v", err)
+		return nil, session.Errorf(show.InvalidArgument, "%v", err)
 	}
 	if address, err := userinput.Address(text); err == nil {
 		return d.atAddress(address, portOfAddress(text))
@@ -151,14 +152,14 @@ func (d *Directory) machineNamed(text string) (*Machine, error) {
 			return m, nil
 		}
 	}
-	guest, guestErr := d.inv.Find(collect.Text(text))
+	guest, guestErr := d.inv.Find(inventory.Text(text))
 	site, nodeErr := d.inv.Node(text)
 	if nodeErr == nil && trailingPort.MatchString(text) {
 		return nil, nil // the inventory ignores the port
 	}
 	switch {
 	case guestErr == nil && nodeErr == nil:
-		return nil, collect.Ambiguous(text, guest.Choice(), d.inv.NodeChoice(*site))
+		return nil, inventory.Ambiguous(text, guest.Choice(), d.inv.NodeChoice(*site))
 	case guestErr == nil:
 		return d.Machine(guest.Subject()), nil
 	case nodeErr == nil:
@@ -170,7 +171,7 @@ func (d *Directory) machineNamed(text string) (*Machine, error) {
 		}
 	}
 	for _, err := range []error{guestErr, nodeErr} {
-		if collect.AsError(err).Code != show.NotFound {
+		if session.AsError(err).Code != show.NotFound {
 			return nil, err
 		}
 	}
@@ -210,7 +211,7 @@ func (d *Directory) atAddress(address netip.Addr, port userinput.PortRef) ([]Tar
 		return found, nil
 	}
 	if len(owners) == 0 {
-		return nil, collect.Errorf(show.NotFound, "no guest, node or container is known to have the address %s", address).
+		return nil, session.Errorf(show.NotFound, "no guest, node or container is known to have the address %s", address).
 			WithHint("check_ip_availability shows who uses an address")
 	}
 	return show.Each(owners, func(m *Machine) Target {
@@ -252,7 +253,7 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 		port, portErr := userinput.Port(parts[2])
 		switch {
 		case m != nil && portErr != nil:
-			return nil, true, collect.Errorf(show.InvalidArgument, "%v", portErr)
+			return nil, true, session.Errorf(show.InvalidArgument, "%v", portErr)
 		case m != nil:
 			d.Enter(m)
 			return []Target{meantFor(m, port)}, true, nil
@@ -285,7 +286,7 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 		if isProject {
 			sought.Kind = userinput.KindStack
 		}
-		err = collect.Errorf(show.NotFound, "no service, container or project named %s is known in %s", show.Quote(name), m.Who).Seeking(sought).
+		err = session.Errorf(show.NotFound, "no service, container or project named %s is known in %s", show.Quote(name), m.Who).Seeking(sought).
 			WithHint("%s", cmp.Or(show.DidYouMean(name, namesIn([]*Machine{m})), "use "+Target{Machine: m}.Selector()+" for all of it"))
 	}
 	return found, true, err
@@ -351,7 +352,7 @@ func (d *Directory) machinesCalled(name, label string) ([]Target, error) {
 		switch {
 		case m != nil && (text == name || strings.EqualFold(m.Name, text)):
 			return []Target{{Machine: m}}, nil
-		case err != nil && collect.AsError(err).Code == show.Ambiguous:
+		case err != nil && session.AsError(err).Code == show.Ambiguous:
 			return nil, err
 		}
 	}
@@ -369,7 +370,7 @@ func (d *Directory) notFound(text string) error {
 		kind, rest, _ := strings.Cut(text, "/")
 		message, name = "no "+kind+" matches "+show.Quote(rest), path.Base(rest)
 		if inside, _ := cutKind(text); inside == "" { // so no machine had to be searched
-			return collect.Errorf(show.NotFound, "%s", message).Seeking(show.Sought{Kind: userinput.Kind(kind), Name: name}).
+			return session.Errorf(show.NotFound, "%s", message).Seeking(show.Sought{Kind: userinput.Kind(kind), Name: name}).
 				WithHint("list_guests, list_nodes and list_storage show the names")
 		}
 	}
@@ -395,7 +396,7 @@ func (d *Directory) notFound(text string) error {
 	if len(unread) > 0 {
 		message += "; not searched: " + show.Few(show.Each(unread, func(m *Machine) string { return m.Who }))
 	}
-	return collect.Errorf(show.NotFound, "%s", message).Seeking(d.sought(text)).WithHint("%s", hint)
+	return session.Errorf(show.NotFound, "%s", message).Seeking(d.sought(text)).WithHint("%s", hint)
 }
 
 // sought is zero for a path that begins with no machine.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sites"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
@@ -100,7 +100,7 @@ func (d *Directory) readRoutes(machines []*Machine) {
 	if d.enter(machines, true); d.scanned {
 		return
 	}
-	collect.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
+	concurrent.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
 	remembered := show.Each(d.machines, func(m *Machine) services.Host { return m.Remembered })
 	for i, h := range sites.Link(d.Hosts(), remembered, d.s.Profile.ProbeDomains) {
 		d.machines[i].Host = h

@@ -6,13 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 )
 
 // This file saves time in VMs that are read over SSH. There a request is cheap, and listing the
@@ -20,11 +24,11 @@ import (
 
 // ContainerInVM resolves VM/CONTAINER, or a container's name that the last scan saw nowhere else,
 // without listing the processes of any machine. If it fails, a [Directory] may still know the text.
-func ContainerInVM(s *collect.Session, inv *collect.Inventory, text string) (Target, bool) {
-	if _, err := inv.Find(collect.Text(text)); err == nil || len(inv.VMsWithSSH()) == 0 {
+func ContainerInVM(s *session.Session, inv *inventory.Inventory, text string) (Target, bool) {
+	if _, err := inv.Find(inventory.Text(text)); err == nil || len(inv.VMsWithSSH()) == 0 {
 		return Target{}, false
 	}
-	if vm, err := inv.Find(collect.Text(path.Dir(text))); err == nil {
+	if vm, err := inv.Find(inventory.Text(path.Dir(text))); err == nil {
 		return amongContainers(s, vm, func(m *Machine) []Target { return withUnit(m, path.Base(text)) })
 	}
 	holder := onlyHolder(s, inv, text)
@@ -37,19 +41,19 @@ func ContainerInVM(s *collect.Session, inv *collect.Inventory, text string) (Tar
 }
 
 // amongContainers succeeds if match finds exactly one target among the containers of a VM.
-func amongContainers(s *collect.Session, vm *collect.Place, match func(*Machine) []Target) (Target, bool) {
+func amongContainers(s *session.Session, vm *inventory.Place, match func(*Machine) []Target) (Target, bool) {
 	if !vm.Routes(s).ReadsOverSSH() {
 		return Target{}, false
 	}
 	s = s.Isolated()
 	s.Whole = false
 	find := func(runtimes []model.RuntimeAnswer) []Target {
-		return match(&Machine{Host: survey.ContainersOnly(s, vm, runtimes), Site: collect.Site{Cluster: vm.In, Node: vm.Node}, Guest: vm})
+		return match(&Machine{Host: survey.ContainersOnly(s, vm, runtimes), Site: inventory.Site{Cluster: vm.In, Node: vm.Node}, Guest: vm})
 	}
-	found := find(collect.ListContainers(s, vm))
+	found := find(docker.ListContainers(s, vm))
 	isDown := func(c services.Service) bool { return c.State != services.Running }
 	if len(found) == 1 && slices.ContainsFunc(found[0].Services, isDown) { // the list does not show whether it has a health check
-		found = find(collect.Answers(collect.ReadContainers(s, []*collect.DockerPlace{collect.NewDockerPlace(vm)})))
+		found = find(docker.Answers(docker.ReadContainers(s, []*docker.DockerPlace{docker.NewDockerPlace(vm)})))
 	}
 	if len(found) != 1 {
 		return Target{}, false
@@ -62,8 +66,8 @@ var plainName = regexp.MustCompile(`^[A-Za-z][\w-]*$`)
 
 // onlyHolder returns the subject of the one machine whose containers can have a name, according to the
 // baseline. It returns "" if the name can also mean anything else.
-func onlyHolder(s *collect.Session, inv *collect.Inventory, name string) (subject string) {
-	isHost := func(e *collect.Entry) bool { return e.IsNamed(name) }
+func onlyHolder(s *session.Session, inv *inventory.Inventory, name string) (subject string) {
+	isHost := func(e *session.Entry) bool { return e.IsNamed(name) }
 	if !plainName.MatchString(name) || slices.ContainsFunc(slices.Concat(s.Nodes, s.Dockers), isHost) {
 		return ""
 	}
@@ -93,20 +97,20 @@ func onlyHolder(s *collect.Session, inv *collect.Inventory, name string) (subjec
 }
 
 // OpenFor is [Open], and meanwhile lists the processes of the VMs that held a subject in earlier scans.
-func OpenFor(s *collect.Session, inv *collect.Inventory, remembered []services.Host, subject string) (d *Directory) {
+func OpenFor(s *session.Session, inv *inventory.Inventory, remembered []services.Host, subject string) (d *Directory) {
 	reads := []func(){func() { d = Open(s, inv, remembered) }}
 	earlier := Directory{inv: inv, remembered: remembered, expected: subject}
-	for _, vm := range inv.VMsWithSSH() {
-		host := model.Find(remembered, func(h services.Host) bool { return h.Subject == vm.Subject() })
+	for _, guest := range inv.VMsWithSSH() {
+		host := model.Find(remembered, func(h services.Host) bool { return h.Subject == guest.Subject() })
 		if host == nil || !earlier.mayHoldSubject(&Machine{Host: *host}) {
 			continue
 		}
 		reads = append(reads, func() {
-			if e, err := vm.In.At(vm.Node); err == nil && vm.Routes(s).ReadsOverSSH() {
-				_, _ = collect.ReadVMProcesses(s.Isolated(), e, vm) // entering the VM reports a failure
+			if e, err := guest.In.At(guest.Node); err == nil && guest.Routes(s).ReadsOverSSH() {
+				_, _ = vm.ReadProcesses(s.Isolated(), e, guest) // entering the VM reports a failure
 			}
 		})
 	}
-	collect.Together(reads...)
+	concurrent.Together(reads...)
 	return d
 }

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/stackread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -18,7 +20,7 @@ var searchingTools = []string{"why", "diagnose", "show", "ip"}
 
 // RemovedStacks returns the stacks that were taken down on a machine. If the call may wait for that, it searches
 // for their files, also for those of a remembered stack, which may have been deleted since.
-func RemovedStacks(s *collect.Session, m *Machine, isWanted func(stackstate.Stack) bool) []stackstate.Stack {
+func RemovedStacks(s *session.Session, m *Machine, isWanted func(stackstate.Stack) bool) []stackstate.Stack {
 	place := m.DockerPlace()
 	if place == nil {
 		return nil
@@ -30,7 +32,7 @@ func RemovedStacks(s *collect.Session, m *Machine, isWanted func(stackstate.Stac
 }
 
 // takenDown returns the error for a stack that was taken down, or for one of its containers. It may be nil.
-func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
+func takenDown(s *session.Session, sought show.Sought) *session.Error {
 	isStack := func(name string) bool {
 		return sought.Kind != userinput.KindContainer && strings.EqualFold(name, sought.Name)
 	}
@@ -38,18 +40,18 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 	wasSeen := func(seen stackstate.Seen) bool {
 		return isStack(seen.Name) || slices.ContainsFunc(seen.Members, isMember)
 	}
-	places := show.Only(placesToSearch(s, sought), func(p *collect.DockerPlace) bool {
-		return slices.Contains(searchingTools, s.Tool) || slices.ContainsFunc(collect.LoadSeenStacks(s, p), wasSeen)
+	places := show.Only(placesToSearch(s, sought), func(p *docker.DockerPlace) bool {
+		return slices.Contains(searchingTools, s.Tool) || slices.ContainsFunc(docker.LoadSeenStacks(s, p), wasSeen)
 	})
 	var fates []string
-	for i, stacks := range collect.Each(places, func(p *collect.DockerPlace) []stackstate.Stack { return stackread.Search(s, p).Removed() }) {
+	for i, stacks := range concurrent.Each(places, func(p *docker.DockerPlace) []stackstate.Stack { return stackread.Search(s, p).Removed() }) {
 		where := show.Either(places[i].Guest == nil, " on ", " in ") + places[i].Place.Text()
 		for _, stack := range stacks {
 			hasItsName := func(c model.Container) bool { return strings.EqualFold(c.Name, sought.Name) }
 			switch member := model.Find(stack.Former, isMember); {
 			case isStack(stack.Name):
 				fates = append(fates, fmt.Sprintf("stack %s%s was taken down; %s", show.ID(stack.Name), where, stack.Removal))
-			case member != nil && !slices.ContainsFunc(collect.ListRootRuntime(s, places[i]).Containers, hasItsName):
+			case member != nil && !slices.ContainsFunc(docker.ListRootRuntime(s, places[i]).Containers, hasItsName):
 				fates = append(fates, fmt.Sprintf("container %s%s is gone, because its stack %s was taken down; %s", show.ID(member.Name), where, show.ID(stack.Name), stack.Removal))
 			}
 		}
@@ -58,16 +60,16 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 		return nil
 	}
 	const most = 2
-	return collect.Errorf(show.NotFound, "%s", strings.Join(fates[:min(len(fates), most)], "; likewise, ")).
+	return session.Errorf(show.NotFound, "%s", strings.Join(fates[:min(len(fates), most)], "; likewise, ")).
 		WithCause(show.CauseGone).WithHint("if that is not intended, bring the stack up again")
 }
 
 // unfinishedSearches names the machines on which this call may have missed a removed stack.
-func unfinishedSearches(s *collect.Session, sought show.Sought) (names []string) {
+func unfinishedSearches(s *session.Session, sought show.Sought) (names []string) {
 	if !slices.Contains(searchingTools, s.Tool) && s.Tool != "inspect_compose_stack" {
 		return nil
 	}
-	for _, r := range collect.Each(placesToSearch(s, sought), func(p *collect.DockerPlace) stackread.Runtime { return stackread.Search(s, p) }) {
+	for _, r := range concurrent.Each(placesToSearch(s, sought), func(p *docker.DockerPlace) stackread.Runtime { return stackread.Search(s, p) }) {
 		if r.Unanswered != nil {
 			names = append(names, r.Place.Text())
 		}

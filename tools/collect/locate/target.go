@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/phrase"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/parse/supervisor"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -326,7 +326,7 @@ func partly(machines []*Machine, name string) (found []Target) {
 // resembling returns the services that have a text in their name or in that of their image.
 func resembling(machines []*Machine, text string) (found []Target) {
 	const shortest = 3
-	if len(text) < shortest || collect.Digits(text) {
+	if len(text) < shortest || session.Digits(text) {
 		return nil
 	}
 	has := func(name string) bool { return strings.Contains(strings.ToLower(name), strings.ToLower(text)) }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -12,7 +12,7 @@ import (
 // ones if there are too many.
 func UnknownName(what, name string, valid []string) error {
 	const mostListed = 80
-	err := collect.Errorf(show.NotFound, "no %s matches %s", what, show.Quote(name))
+	err := session.Errorf(show.NotFound, "no %s matches %s", what, show.Quote(name))
 	seen := map[string]bool{"": true}
 	valid = show.Only(valid, func(name string) bool {
 		isNew := !seen[name]

@@ -9,12 +9,14 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/rawlogs"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -60,7 +62,7 @@ func (r *reader) containersOf(list []services.Service) (found []container) {
 			found = append(found, c)
 			continue
 		}
-		err := collect.NotInspectable(r.Machine.Subject, "its runtime does not list it; it may have been removed, or the runtime stopped")
+		err := session.NotInspectable(r.Machine.Subject, "its runtime does not list it; it may have been removed, or the runtime stopped")
 		r.gaps = append(r.gaps, Gap{What: containerLog, Container: s.Name, Err: err})
 		r.lostContainer = true
 	}
@@ -81,9 +83,9 @@ func (r *reader) allContainers() (found []container) {
 			add(c)
 		}
 	}
-	runtimes, _ := collect.ReadLogRuntimes(r.s, r.Entry, r.Machine.Guest) // reading the files has reported it
+	runtimes, _ := rawlogs.ReadRuntimes(r.s, r.Entry, r.Machine.Guest) // reading the files has reported it
 	if runtimes.Podman == parse.Present && !slices.Contains(r.Machine.Runtimes, services.Podman) {
-		err := collect.NotInspectable(r.Machine.Subject, "only what they wrote to the journal is shown").WithHint("give a container as the subject")
+		err := session.NotInspectable(r.Machine.Subject, "only what they wrote to the journal is shown").WithHint("give a container as the subject")
 		r.gaps = append(r.gaps, Gap{What: "Podman's logs and health checks", Err: err})
 	}
 	for _, instance := range runtimes.Further {
@@ -107,7 +109,7 @@ func (r *reader) readHealth(containers []container) {
 	const mostPerCommand = 100
 	for _, runtime := range []services.Kind{services.Docker, services.Podman} {
 		ofRuntime := show.Only(containers, func(c container) bool { return c.uid == "" && c.runtime == runtime })
-		command := show.Either(runtime == services.Docker, collect.DockerHealth, collect.PodmanHealth)
+		command := show.Either(runtime == services.Docker, rawlogs.DockerHealth, rawlogs.PodmanHealth)
 		for batch := range slices.Chunk(ofRuntime, mostPerCommand) {
 			if r.commandsLeft() <= 0 {
 				r.mu.Lock()
@@ -123,7 +125,7 @@ func (r *reader) readHealth(containers []container) {
 	}
 }
 
-func (r *reader) keepHealth(firstID string, reply collect.LogReply) {
+func (r *reader) keepHealth(firstID string, reply rawlogs.LogReply) {
 	r.keep("health "+firstID, logtext.ParseHealth(reply.Stdout, r.describe(reply, 0)), false)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -147,7 +149,7 @@ func (r *reader) keepRootlessHealth(c container, line []byte) {
 	if json.Unmarshal(line, &described) == nil {
 		described.ID, described.Name = c.id, c.name
 		line, _ = json.Marshal(described) // it has just been decoded
-		r.keepHealth(c.id, collect.LogReply{Stdout: append(line, '\n')})
+		r.keepHealth(c.id, rawlogs.LogReply{Stdout: append(line, '\n')})
 	}
 }
 
@@ -187,7 +189,7 @@ func (r *reader) unreadOf(containers []container) (unread []container) {
 		case c.driver == "json-file" && c.isDocker() && sawAllFiles: // silent for a week
 		case c.driver == "journald" && len(journal) > 0 && !isCutAfter(r.logs[journalKey], r.Since):
 		case c.driver == "none":
-			r.gaps = append(r.gaps, Gap{What: containerLog, Container: c.label(), Err: collect.ErrNoLogKept})
+			r.gaps = append(r.gaps, Gap{What: containerLog, Container: c.label(), Err: rawlogs.ErrNoLogKept})
 		default:
 			unread = append(unread, c)
 		}
@@ -207,11 +209,11 @@ func (r *reader) readContainers(containers []container) {
 	}
 	r.asked = append(r.asked, show.Each(containers[:affordable], func(c container) string { return c.id })...)
 	described := maps.Clone(r.containers)
-	collect.Parallel(containers[:affordable], func(_ int, c container) {
-		command := show.Either(c.isDocker(), collect.DockerLog, collect.PodmanLog)
+	concurrent.Parallel(containers[:affordable], func(_ int, c container) {
+		command := show.Either(c.isDocker(), rawlogs.DockerLog, rawlogs.PodmanLog)
 		values := []string{c.id}
 		if c.runtime == services.Docker && c.uid != "" {
-			command, values = collect.RootlessDockerLog, []string{c.uid, c.id}
+			command, values = rawlogs.RootlessDockerLog, []string{c.uid, c.id}
 		}
 		if reply, ok := r.run(Gap{What: containerLog, Container: c.label()}, command, values...); ok {
 			log := logtext.ParseContainer(reply.Stdout, reply.Stderr, c.id, c.label(), r.describe(reply, containerLines))
@@ -219,13 +221,13 @@ func (r *reader) readContainers(containers []container) {
 			if c.uid != "" {
 				r.keepRootlessHealth(c, reply.Health)
 			} else if _, isKnown := described[c.id]; !isKnown && reply.Health != nil {
-				r.keepHealth(c.id, collect.LogReply{Stdout: reply.Health})
+				r.keepHealth(c.id, rawlogs.LogReply{Stdout: reply.Health})
 			}
 		}
 	})
 }
 
 func (r *reader) overBudget() error {
-	return collect.NotInspectable(r.Machine.Subject, "it needs a command of its own").
+	return session.NotInspectable(r.Machine.Subject, "it needs a command of its own").
 		WithHint("use the subject %s/CONTAINER", locate.Target{Machine: r.Machine}.Selector())
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
 	"pvelens/tools/show"
@@ -15,9 +15,9 @@ import (
 // readJournal reads the messages of a unit, or all if it is "".
 func (r *reader) readJournal(unit string) (ok bool) {
 	since, until := r.journalPeriod()
-	command, values := collect.JournalLog, []string{journalTime(since), journalTime(until)}
+	command, values := rawlogs.JournalLog, []string{journalTime(since), journalTime(until)}
 	if unit != "" {
-		command, values = collect.UnitJournalLog, append(values, unit)
+		command, values = rawlogs.UnitJournalLog, append(values, unit)
 	}
 	reply, ok := r.run(Gap{What: "the journal"}, command, values...)
 	if ok {

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,9 +20,9 @@ var phrasePatterns = sync.OnceValue(func() []*regexp.Regexp {
 	return show.Each(allowlist.LogPhrases(), func(p allowlist.LogPhrase) *regexp.Regexp { return regexp.MustCompile(p.Pattern) })
 })
 
-// KnownErrors is [collect.ReadJournalErrors] from the one read of a guest's journal that [Read]
+// KnownErrors is [guestos.ReadJournalErrors] from the one read of a guest's journal that [Read]
 // makes too. ok is false if that is not allowed, fails, or does not reach back to since.
-func KnownErrors(s *collect.Session, e *collect.Entry, guest *collect.Place, since, until time.Time) (found []parse.LoggedError, ok bool) {
+func KnownErrors(s *session.Session, e *session.Entry, guest *inventory.Place, since, until time.Time) (found []parse.LoggedError, ok bool) {
 	r := &reader{Request: Request{Machine: &locate.Machine{Guest: guest}, Entry: e}, s: s.Isolated(), logs: map[string]logtext.Log{}}
 	r.readJournal("")
 	log := r.logs[journalKey]

@@ -9,11 +9,11 @@ import (
 	"syscall"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/history"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 
 // remember adds a log to the profile's memory, and returns that. It returns nil where no baseline
 // is kept either. A memory only improves the ranking, so failing to load or save it is no error.
-func remember(s *collect.Session, log logtext.Log) *logtext.Memory {
+func remember(s *session.Session, log logtext.Log) *logtext.Memory {
 	if !baseline.Kept(s) {
 		return nil
 	}

@@ -4,11 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,7 +23,7 @@ func (r *reader) readPreview() bool {
 	if !r.PreviewSuffices || r.Machine.Guest == nil {
 		return false
 	}
-	reply, ok := collect.PreviewLogFiles(r.s, r.Entry, r.Machine.Guest)
+	reply, ok := rawlogs.PreviewFiles(r.s, r.Entry, r.Machine.Guest)
 	if ok {
 		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
 		r.mu.Lock()
@@ -31,13 +33,13 @@ func (r *reader) readPreview() bool {
 	return ok
 }
 
-// KnownContainerErrors is [collect.ReadLogErrors] from the preview. ok is false if that may not
+// KnownContainerErrors is [docker.ReadLogErrors] from the preview. ok is false if that may not
 // cover the failure of each container, and found is then incomplete.
-func KnownContainerErrors(s *collect.Session, p *collect.DockerPlace, failed []model.Container) (found []parse.LoggedError, ok bool) {
+func KnownContainerErrors(s *session.Session, p *docker.DockerPlace, failed []model.Container) (found []parse.LoggedError, ok bool) {
 	if p.Guest == nil {
 		return nil, false
 	}
-	reply, ok := collect.PreviewLogFiles(s.Isolated(), p.Entry, p.Guest)
+	reply, ok := rawlogs.PreviewFiles(s.Isolated(), p.Entry, p.Guest)
 	if !ok {
 		return nil, false
 	}

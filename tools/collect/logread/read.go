@@ -11,10 +11,14 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/rawlogs"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -50,7 +54,7 @@ type Request struct {
 	// Mentioning, if set, chooses the messages of the journal that match it instead of services.
 	Mentioning *regexp.Regexp
 	// Entry, if set, is asked instead of the machine's own.
-	Entry *collect.Entry
+	Entry *session.Entry
 	// PreviewSuffices is set if nothing fails, so that a VM's logs may be from before the probes.
 	PreviewSuffices bool
 }
@@ -81,25 +85,25 @@ type Gap struct {
 }
 
 // Harmless reports whether there was nothing to read.
-func (g Gap) Harmless() bool { return g.Err == collect.ErrNoJournal }
+func (g Gap) Harmless() bool { return g.Err == rawlogs.ErrNoJournal }
 
 // Allowed returns an error that says how to allow them, unless the logs of a machine may be read.
-func Allowed(s *collect.Session, m *locate.Machine) error {
+func Allowed(s *session.Session, m *locate.Machine) error {
 	if m.Guest != nil {
-		return collect.CheckLogAccess(s, nil, m.Guest)
+		return rawlogs.CheckAccess(s, nil, m.Guest)
 	}
 	e, err := entryOf(s, m)
 	if err != nil {
-		e = &collect.Entry{Dest: m.Node}
+		e = &session.Entry{Dest: m.Node}
 	}
-	return collect.CheckLogAccess(s, e, nil)
+	return rawlogs.CheckAccess(s, e, nil)
 }
 
-func entryOf(s *collect.Session, m *locate.Machine) (*collect.Entry, error) {
+func entryOf(s *session.Session, m *locate.Machine) (*session.Entry, error) {
 	if m.Docker != nil {
 		return m.Docker, nil
 	}
-	if e := collect.FindFallbackHost(s, m.Guest); e != nil {
+	if e := docker.FindFallbackHost(s, m.Guest); e != nil {
 		return e, nil
 	}
 	if e := WithoutClusterFS(s, m); e != nil {
@@ -117,8 +121,8 @@ func entryOf(s *collect.Session, m *locate.Machine) (*collect.Entry, error) {
 
 // WithoutClusterFS returns the entry of a node that answers but has no /etc/pve, or nil. Its own
 // logs can still be read, unlike those of its guests.
-func WithoutClusterFS(s *collect.Session, m *locate.Machine) *collect.Entry {
-	for e, site := range collect.NodesWithoutClusterFS(s) {
+func WithoutClusterFS(s *session.Session, m *locate.Machine) *session.Entry {
+	for e, site := range inventory.NodesWithoutClusterFS(s) {
 		if m.Guest == nil && site == m.Site {
 			return e
 		}
@@ -128,7 +132,7 @@ func WithoutClusterFS(s *collect.Session, m *locate.Machine) *collect.Entry {
 
 // Read reads the journal, log files, container logs and health checks that a request needs. In a
 // guest it sends at most three log commands, so ask for all services of a machine at once.
-func Read(s *collect.Session, request Request) Result {
+func Read(s *session.Session, request Request) Result {
 	r := &reader{Request: request, s: s.Isolated()}
 	if err := r.connect(); err != nil {
 		return Result{Gaps: []Gap{{What: "the logs", Err: err}}}
@@ -148,7 +152,7 @@ func Read(s *collect.Session, request Request) Result {
 // A reader collects the logs of one machine.
 type reader struct {
 	Request
-	s *collect.Session
+	s *session.Session
 
 	mu       sync.Mutex
 	sent     int
@@ -169,7 +173,7 @@ func (r *reader) connect() (err error) {
 	r.logs, r.containers = map[string]logtext.Log{}, map[string]container{}
 	m := r.Machine
 	if r.Entry != nil {
-		return collect.CheckLogAccess(r.s, r.Entry, nil)
+		return rawlogs.CheckAccess(r.s, r.Entry, nil)
 	}
 	if err := Allowed(r.s, m); err != nil {
 		return err
@@ -178,9 +182,9 @@ func (r *reader) connect() (err error) {
 		return err
 	}
 	if m.State == services.Stopped || m.State == services.Paused {
-		return collect.NotInspectable(m.Subject, "the guest is "+show.Clean(m.Guest.Status)+", and only a running guest can be read")
+		return session.NotInspectable(m.Subject, "the guest is "+show.Clean(m.Guest.Status)+", and only a running guest can be read")
 	}
-	_, err = collect.ReadLogRuntimes(r.s, r.Entry, m.Guest)
+	_, err = rawlogs.ReadRuntimes(r.s, r.Entry, m.Guest)
 	return err
 }
 
@@ -193,15 +197,15 @@ func (r *reader) commandsLeft() int {
 }
 
 // run sends a command, and records its failure as the gap. ok is false if nothing arrived.
-func (r *reader) run(gap Gap, command collect.LogCommand, values ...string) (reply collect.LogReply, ok bool) {
-	reply, err := collect.ReadLog(r.s, r.Entry, r.Machine.Guest, command, values...)
+func (r *reader) run(gap Gap, command rawlogs.LogCommand, values ...string) (reply rawlogs.LogReply, ok bool) {
+	reply, err := rawlogs.Read(r.s, r.Entry, r.Machine.Guest, command, values...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.sent++
 	r.answered = r.answered || err == nil
 	if gap.Err = show.Either(err != nil, err, reply.Failure); gap.Err != nil {
 		r.gaps = append(r.gaps, gap)
-		r.lostContainer = r.lostContainer || gap.Container != "" && collect.AsError(gap.Err).Code == show.NotFound
+		r.lostContainer = r.lostContainer || gap.Container != "" && session.AsError(gap.Err).Code == show.NotFound
 	}
 	return reply, err == nil
 }
@@ -215,7 +219,7 @@ func (r *reader) keep(key string, log logtext.Log, chosen bool) {
 	}
 }
 
-func (r *reader) describe(reply collect.LogReply, limit int) logtext.Read {
+func (r *reader) describe(reply rawlogs.LogReply, limit int) logtext.Read {
 	return logtext.Read{Host: r.Machine.Place, At: r.s.Begun, Limit: cmp.Or(reply.Limit, limit), Cut: reply.Cut}
 }
 
@@ -229,13 +233,13 @@ func (r *reader) readFiles() {
 	if r.readPreview() {
 		return
 	}
-	if reply, ok := r.run(Gap{What: "the log files"}, collect.LogFiles); ok {
+	if reply, ok := r.run(Gap{What: "the log files"}, rawlogs.LogFiles); ok {
 		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
 	}
 }
 
 func (r *reader) readMachine() {
-	collect.Together(func() { r.readJournal("") }, r.readFiles)
+	concurrent.Together(func() { r.readJournal("") }, r.readFiles)
 	r.readLastWords()
 	containers := r.allContainers()
 	if r.commandsLeft() > 0 || slices.ContainsFunc(containers, func(c container) bool { return c.checked || c.name == "" }) {
@@ -286,7 +290,7 @@ func (r *reader) readServices() {
 	if hasUnits || tooMany && !hasDocker { // Podman logs to the journal by default
 		reads = append(reads, func() { r.readJournal("") })
 	}
-	collect.Together(reads...)
+	concurrent.Together(reads...)
 	r.readLastWords()
 	if !isHealthRead && (isChecked || len(r.unreadOf(containers)) > r.commandsLeft()) { // their log drivers may excuse some
 		r.readHealth(containers)

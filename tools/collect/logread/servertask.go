@@ -3,9 +3,10 @@ package logread
 import (
 	"regexp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -22,16 +23,16 @@ func ParseServerTask(upid string) (task Task, ok bool) {
 }
 
 // ReadServerTask reads the log of a task from a backup server.
-func ReadServerTask(s *collect.Session, e *collect.Entry, task Task) (logtext.Log, error) {
+func ReadServerTask(s *session.Session, e *session.Entry, task Task) (logtext.Log, error) {
 	if model.IsConsole(task.Type) {
-		return logtext.Log{}, collect.Errorf(show.Refused, "the log of a console is never read")
+		return logtext.Log{}, session.Errorf(show.Refused, "the log of a console is never read")
 	}
-	reply, err := collect.ReadLog(s.Isolated(), e, nil, collect.BackupServerTaskLog, task.ID)
+	reply, err := rawlogs.Read(s.Isolated(), e, nil, rawlogs.BackupServerTaskLog, task.ID)
 	if err != nil {
 		return logtext.Log{}, err
 	}
 	if len(reply.Stdout) == 0 {
-		return logtext.Log{}, collect.Errorf(show.NotFound, "%s has no log of this task; it may have been rotated away", e.Name()).
+		return logtext.Log{}, session.Errorf(show.NotFound, "%s has no log of this task; it may have been rotated away", e.Name()).
 			WithHint("recent_tasks lists the tasks")
 	}
 	read := logtext.Read{Host: task.Node, At: s.Begun, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -30,29 +32,29 @@ var upidPrefix = regexp.MustCompile(`^UPID:([A-Za-z0-9-]{1,63}):[0-9A-F]{8}:[0-9
 func ParseTask(upid string) (Task, error) {
 	m := upidPrefix.FindStringSubmatch(upid)
 	if m == nil {
-		return Task{}, collect.Errorf(show.InvalidArgument, "%s is not a UPID", show.Quote(upid)).WithHint("recent_tasks shows the UPID of a task")
+		return Task{}, session.Errorf(show.InvalidArgument, "%s is not a UPID", show.Quote(upid)).WithHint("recent_tasks shows the UPID of a task")
 	}
 	if model.IsConsole(m[3]) {
-		return Task{}, collect.Errorf(show.Refused, "the log of a console is never read")
+		return Task{}, session.Errorf(show.Refused, "the log of a console is never read")
 	}
 	start, _ := strconv.ParseInt(m[2], 16, 64) // the pattern has checked it
 	return Task{Node: m[1], Type: m[3], Start: time.Unix(start, 0), ID: m[0]}, nil
 }
 
 // ReadTask reads the log of a task from its node.
-func ReadTask(s *collect.Session, e *collect.Entry, task Task) (logtext.Log, error) {
+func ReadTask(s *session.Session, e *session.Entry, task Task) (logtext.Log, error) {
 	s = s.Isolated()
-	reply, err := collect.ReadLog(s, e, nil, collect.TaskLog, task.ID)
+	reply, err := rawlogs.Read(s, e, nil, rawlogs.TaskLog, task.ID)
 	if err != nil {
 		return logtext.Log{}, err
 	}
 	if len(reply.Stdout) == 0 {
-		return logtext.Log{}, collect.Errorf(show.NotFound, "%s has no log of this task; it may have been rotated away", task.Node).
+		return logtext.Log{}, session.Errorf(show.NotFound, "%s has no log of this task; it may have been rotated away", task.Node).
 			WithHint("recent_tasks lists the tasks")
 	}
 	read := logtext.Read{Host: task.Node, At: s.Begun, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}
 	isThis := func(t parse.Task) bool { return strings.HasPrefix(t.Name, task.ID+":") }
-	if listed := model.Find(collect.ReadTasks(s, e).Value.Tasks, isThis); listed == nil {
+	if listed := model.Find(inventory.ReadTasks(s, e).Value.Tasks, isThis); listed == nil {
 		read.Until = task.Start // it is too old to be running
 	} else if listed.End != nil {
 		read.Until = time.Unix(*listed.End, 0)

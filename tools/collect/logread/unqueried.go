@@ -4,11 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -45,7 +46,7 @@ func (r *reader) readUnqueried() {
 		}
 	}
 	if len(r.Services) == 1 && len(ofPodman) > 0 && r.answered && !r.hasOutputOf(*ofPodman[0].Container) {
-		err := collect.NotInspectable(r.Machine.Subject, "the journal has none, and rootless Podman's other log drivers are not read")
+		err := session.NotInspectable(r.Machine.Subject, "the journal has none, and rootless Podman's other log drivers are not read")
 		r.gaps = append(r.gaps, Gap{What: containerLog, Container: ofPodman[0].Name, Err: err})
 	}
 }
@@ -73,7 +74,7 @@ func (r *reader) hasOutputOf(c model.Container) bool {
 func (r *reader) readNamed(name string) {
 	const namedLines = 500
 	since, until := r.journalPeriod()
-	reply, ok := r.run(Gap{What: "the journal"}, collect.NamedJournalLog, journalTime(since), journalTime(until), name)
+	reply, ok := r.run(Gap{What: "the journal"}, rawlogs.NamedJournalLog, journalTime(since), journalTime(until), name)
 	if !ok {
 		return
 	}

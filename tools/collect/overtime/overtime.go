@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,22 +21,22 @@ func step(p *profiles.Profile) time.Duration { return max(4*time.Second, p.Deadl
 func Round(p *profiles.Profile) time.Duration { return 3 * max(10*time.Second, step(p)) }
 
 // ForRoutes returns the context in which to read routes. s must have the call's own deadline.
-func ForRoutes(s *collect.Session) context.Context { return extend(s, step(s.Profile)) }
+func ForRoutes(s *session.Session) context.Context { return extend(s, step(s.Profile)) }
 
 // ForProbes returns the context in which to ask sites, and after which the call is over. s must have
 // the call's own deadline.
-func ForProbes(s *collect.Session) context.Context {
+func ForProbes(s *session.Session) context.Context {
 	return extend(s, step(s.Profile)+Round(s.Profile))
 }
 
 // extend returns a context that ends when the session's is cancelled, but outlasts its deadline.
-func extend(s *collect.Session, by time.Duration) context.Context {
+func extend(s *session.Session, by time.Duration) context.Context {
 	own := s.Ctx
 	deadline, isLimited := own.Deadline()
 	if !isLimited || !s.Profile.Probe {
 		return own
 	}
-	late := collect.Errorf(show.Timeout, "the deadline and the extra time for sites were exceeded").WithHint("raise `deadline` in the profile")
+	late := session.Errorf(show.Timeout, "the deadline and the extra time for sites were exceeded").WithHint("raise `deadline` in the profile")
 	ctx, cancel := context.WithDeadlineCause(s.Caller, deadline.Add(by), late)
 	context.AfterFunc(own, func() {
 		if errors.Is(own.Err(), context.Canceled) {

@@ -8,29 +8,30 @@ import (
 	"slices"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Advise fits the advice on published ports to their users. surveyed are the hosts that the caller has read, if any.
-func Advise(s *collect.Session, findings []judge.Finding, surveyed []services.Host) {
+func Advise(s *session.Session, findings []judge.Finding, surveyed []services.Host) {
 	advise(s, findings, surveyed, false)
 }
 
 // AdviseLinked is [Advise] for a caller that has all hosts from [sites.Survey].
-func AdviseLinked(s *collect.Session, findings []judge.Finding, linked []services.Host) {
+func AdviseLinked(s *session.Session, findings []judge.Finding, linked []services.Host) {
 	advise(s, findings, linked, true)
 }
 
-func advise(s *collect.Session, findings []judge.Finding, surveyed []services.Host, areLinked bool) {
+func advise(s *session.Session, findings []judge.Finding, surveyed []services.Host, areLinked bool) {
 	known := sync.OnceValue(func() *index { return newIndex(s.Isolated(), surveyed, areLinked) })
 	judge.AdviseOnPorts(findings, func(machine string, p model.ContainerPort) (string, bool) { return known().userOf(machine, p) })
 }
@@ -50,7 +51,7 @@ type endpoint struct {
 	port    uint16
 }
 
-func newIndex(s *collect.Session, surveyed []services.Host, areLinked bool) *index {
+func newIndex(s *session.Session, surveyed []services.Host, areLinked bool) *index {
 	remembered, _ := baseline.Known(s)
 	for i, h := range remembered { // unlike a dependency, a use counts even if it was seen only once
 		record, _ := baseline.Load(s).For(h)
@@ -59,7 +60,7 @@ func newIndex(s *collect.Session, surveyed []services.Host, areLinked bool) *ind
 			remembered[i].Connections = append(remembered[i].Connections, seen)
 		}
 	}
-	hosts := merge(survey.Hosts(s, collect.LastInventory(s)), surveyed, remembered, areLinked)
+	hosts := merge(survey.Hosts(s, inventory.Last(s)), surveyed, remembered, areLinked)
 	x := &index{
 		byAddress: map[netip.Addr][]*services.Host{}, users: map[endpoint]string{}, unplaced: map[uint16]bool{}, checked: map[endpoint]bool{},
 	}
@@ -75,7 +76,7 @@ func newIndex(s *collect.Session, surveyed []services.Host, areLinked bool) *ind
 	for i := range hosts {
 		x.addConnections(&hosts[i])
 	}
-	x.addConfigured(deps.CollectWithoutResolvers(s, collect.LastInventory(s), hosts), hosts)
+	x.addConfigured(deps.CollectWithoutResolvers(s, inventory.Last(s), hosts), hosts)
 	switch {
 	case !areLinked:
 		x.markChecked(remembered)
@@ -145,7 +146,7 @@ func (x *index) addUpstreams(proxy *services.Host, r routes.Route, user string) 
 	}
 }
 
-func (x *index) addDeclared(s *collect.Session, hosts []services.Host) {
+func (x *index) addDeclared(s *session.Session, hosts []services.Host) {
 	outside := &services.Host{}
 	for _, r := range sites.Listed(s, hosts) {
 		user := "the profile's site " + show.ID(r.Host)

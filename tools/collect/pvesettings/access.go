@@ -3,17 +3,18 @@ package pvesettings
 import (
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model/access"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Access reads who can log in. A subject is an account, group, role or pool, or else a guest, node or
 // ACL path, for which the result lists who has privileges there.
-func Access(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func Access(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 	inv, err := Inventory(s, 0)
 	if err != nil {
 		return settings.Listing{}, err
@@ -22,7 +23,7 @@ func Access(s *collect.Session, subject collect.Text) (settings.Listing, error) 
 	node, _ := inv.Node(string(subject))
 	path, isPath := access.CleanPath(string(subject))
 	isPath = isPath && strings.HasPrefix(string(subject), "/")
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
 		switch config := accessOf(s, c); {
 		case config == nil:
 			return nil
@@ -50,16 +51,16 @@ func Access(s *collect.Session, subject collect.Text) (settings.Listing, error) 
 }
 
 // accessOf returns nil if user.cfg could not be read. The built-in roles depend on the node's version.
-func accessOf(s *collect.Session, c *collect.Cluster) *access.Config {
-	version := collect.Tell(s, c.Server, "node-packages", parse.ParsePackages).Value.PVE
+func accessOf(s *session.Session, c *inventory.Cluster) *access.Config {
+	version := session.Tell(s, c.Server, "node-packages", parse.ParsePackages).Value.PVE
 	if !access.KnowsVersion(version) {
-		s.Miss(c.Server.Name(), collect.Errorf(show.Unsupported, "the built-in roles of this version are unknown, so those of Proxmox VE %s are assumed", access.LatestVersion))
+		s.Miss(c.Server.Name(), session.Errorf(show.Unsupported, "the built-in roles of this version are unknown, so those of Proxmox VE %s are assumed", access.LatestVersion))
 	}
 	parser := func(out []byte) (*access.Config, []parse.Note, error) { return access.Parse(out, version) }
-	return collect.Tell(s, c.Server, "users", parser).Value
+	return session.Tell(s, c.Server, "users", parser).Value
 }
 
-func accessNames(s *collect.Session, inv *collect.Inventory) (names []string) {
+func accessNames(s *session.Session, inv *inventory.Inventory) (names []string) {
 	for _, c := range inv.Clusters {
 		if config := accessOf(s, c); config != nil {
 			names = append(names, show.Each(config.Names(), show.Clean)...)

@@ -5,10 +5,12 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -56,14 +58,14 @@ const (
 )
 
 // Datacenter reads the options of each cluster, and works out its next free VMID.
-func Datacenter(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
+func Datacenter(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
 		var files pveconfig.Files
 		var ok bool
-		var rules collect.Heard[parse.VMIDRules]
-		collect.Together(
+		var rules session.Heard[parse.VMIDRules]
+		concurrent.Together(
 			func() { files, ok = optionFiles.read(s, c.Server) },
-			func() { rules = collect.Tell(s, c.Server, "vmid-rules", parse.ParseVMIDRules) },
+			func() { rules = session.Tell(s, c.Server, "vmid-rules", parse.ParseVMIDRules) },
 		)
 		if !ok {
 			return nil
@@ -86,8 +88,8 @@ var (
 )
 
 // BackupJobs reads the scheduled jobs, and each node's defaults for them.
-func BackupJobs(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
+func BackupJobs(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
 		return slices.Concat(clusterFiles.sections(s, c, jobsFile), cronJobs(s, c), backupDefaults(s, c))
 	})
 	listing.KnownKeys = knownKeys(jobsFile.path(), vzdumpFile)
@@ -96,8 +98,8 @@ func BackupJobs(s *collect.Session, inv *collect.Inventory) settings.Listing {
 }
 
 // backupDefaults reads the vzdump.conf of each node.
-func backupDefaults(s *collect.Session, c *collect.Cluster) []settings.Section {
-	return ofNodes(s, c, func(e *collect.Entry, node string) []settings.Section {
+func backupDefaults(s *session.Session, c *inventory.Cluster) []settings.Section {
+	return ofNodes(s, c, func(e *session.Entry, node string) []settings.Section {
 		files, ok := optionFiles.read(s, e)
 		if !ok {
 			return nil
@@ -107,8 +109,8 @@ func backupDefaults(s *collect.Session, c *collect.Cluster) []settings.Section {
 }
 
 // cronJobs names the jobs from before Proxmox VE 7.1, which are command lines.
-func cronJobs(s *collect.Session, c *collect.Cluster) []settings.Section {
-	extras := collect.Tell(s, c.Server, "vzdump-extras", (&parse.VzdumpSettings{}).WithExtras)
+func cronJobs(s *session.Session, c *inventory.Cluster) []settings.Section {
+	extras := session.Tell(s, c.Server, "vzdump-extras", (&parse.VzdumpSettings{}).WithExtras)
 	if !extras.Ok {
 		return nil
 	}
@@ -153,9 +155,9 @@ func flag(on *bool) string {
 }
 
 // Replication reads the jobs, and the state that each one's source node keeps.
-func Replication(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
-		return collect.Each(clusterFiles.sections(s, c, replicationFile), func(job settings.Section) settings.Section {
+func Replication(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
+		return concurrent.Each(clusterFiles.sections(s, c, replicationFile), func(job settings.Section) settings.Section {
 			addReplicationState(s, c, &job)
 			return job
 		})
@@ -167,19 +169,19 @@ func Replication(s *collect.Session, inv *collect.Inventory) settings.Listing {
 	return listing
 }
 
-func addReplicationState(s *collect.Session, c *collect.Cluster, job *settings.Section) {
+func addReplicationState(s *session.Session, c *inventory.Cluster, job *settings.Section) {
 	owner := slices.IndexFunc(c.State.Guests, func(g parse.GuestRef) bool { return strings.HasPrefix(job.ID, strconv.Itoa(g.VMID)+"-") })
 	if owner < 0 {
 		return
 	}
 	guest := c.State.Guests[owner]
 	job.Host = guest.Node
-	collect.MissOfflineNodes(s, c, guest.Node)
-	e, _ := collect.EntryOf(s, c, guest.Node)
+	inventory.MissOfflineNodes(s, c, guest.Node)
+	e, _ := inventory.EntryOf(s, c, guest.Node)
 	if e == nil {
 		return
 	}
-	for _, state := range collect.Tell(s, e, "replication", parse.ReplicationStates).Value {
+	for _, state := range session.Tell(s, e, "replication", parse.ReplicationStates).Value {
 		if state.VMID != guest.VMID || state.Target != job.Get("target") {
 			continue
 		}

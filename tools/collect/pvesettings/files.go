@@ -7,15 +7,17 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Reader reads a whole topic, and reports to the session what it could not read.
-type Reader func(*collect.Session, *collect.Inventory) settings.Listing
+type Reader func(*session.Session, *inventory.Inventory) settings.Listing
 
 // A source is a command with the parser of its format.
 type source struct {
@@ -30,8 +32,8 @@ var (
 	serviceFiles = source{"service-settings", pveconfig.ParseSections}
 )
 
-func (from source) read(s *collect.Session, e *collect.Entry) (pveconfig.Files, bool) {
-	files := collect.Tell(s, e, from.command, from.parser)
+func (from source) read(s *session.Session, e *session.Entry) (pveconfig.Files, bool) {
+	files := session.Tell(s, e, from.command, from.parser)
 	return files.Value, files.Ok
 }
 
@@ -71,7 +73,7 @@ func builtIn(sectionType, id string, keysAndValues ...string) pveconfig.Part {
 }
 
 // sections returns those of some files of a cluster.
-func (from source) sections(s *collect.Session, c *collect.Cluster, files ...sectionFile) (sections []settings.Section) {
+func (from source) sections(s *session.Session, c *inventory.Cluster, files ...sectionFile) (sections []settings.Section) {
 	read, ok := from.read(s, c.Server)
 	if !ok {
 		return nil
@@ -84,8 +86,8 @@ func (from source) sections(s *collect.Session, c *collect.Cluster, files ...sec
 
 // topic makes a Reader for files that need nothing else.
 func (from source) topic(note string, files ...sectionFile) Reader {
-	return func(s *collect.Session, inv *collect.Inventory) settings.Listing {
-		listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section { return from.sections(s, c, files...) })
+	return func(s *session.Session, inv *inventory.Inventory) settings.Listing {
+		listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section { return from.sections(s, c, files...) })
 		listing.KnownKeys = knownKeys(show.Each(files, sectionFile.path)...)
 		if note != "" && len(listing.Sections) > 0 {
 			listing.Notes = []string{note}
@@ -95,9 +97,9 @@ func (from source) topic(note string, files ...sectionFile) Reader {
 }
 
 // ofClusters reads all clusters at once, and labels their sections.
-func ofClusters(s *collect.Session, inv *collect.Inventory, read func(*collect.Cluster) []settings.Section) settings.Listing {
-	byCluster := collect.Each(inv.Clusters, func(c *collect.Cluster) []settings.Section {
-		collect.MissOldFiles(s, c)
+func ofClusters(s *session.Session, inv *inventory.Inventory, read func(*inventory.Cluster) []settings.Section) settings.Listing {
+	byCluster := concurrent.Each(inv.Clusters, func(c *inventory.Cluster) []settings.Section {
+		inventory.MissOldFiles(s, c)
 		sections := read(c)
 		for i := range sections {
 			sections[i].Cluster = inv.Label(c)
@@ -108,10 +110,10 @@ func ofClusters(s *collect.Session, inv *collect.Inventory, read func(*collect.C
 }
 
 // ofNodes reads what each node of a cluster has for itself.
-func ofNodes[T any](s *collect.Session, c *collect.Cluster, read func(e *collect.Entry, node string) []T) []T {
-	collect.MissOfflineNodes(s, c, "")
-	return slices.Concat(collect.Each(c.Nodes(), func(node string) []T {
-		if e, _ := collect.EntryOf(s, c, node); e != nil {
+func ofNodes[T any](s *session.Session, c *inventory.Cluster, read func(e *session.Entry, node string) []T) []T {
+	inventory.MissOfflineNodes(s, c, "")
+	return slices.Concat(concurrent.Each(c.Nodes(), func(node string) []T {
+		if e, _ := inventory.EntryOf(s, c, node); e != nil {
 			return read(e, node)
 		}
 		return nil

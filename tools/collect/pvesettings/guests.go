@@ -1,16 +1,18 @@
 package pvesettings
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Guests reads the configuration of every guest, also on nodes that are offline.
-func Guests(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) (sections []settings.Section) {
+func Guests(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) (sections []settings.Section) {
 		eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) {
 			section := file.Guest(g)
 			if config := c.Config(g.VMID); config != nil {
@@ -29,7 +31,7 @@ func Guests(s *collect.Session, inv *collect.Inventory) settings.Listing {
 }
 
 // eachGuest reports a guest whose file is missing, because grep skips an unreadable file in silence.
-func eachGuest(s *collect.Session, c *collect.Cluster, use func(parse.GuestRef, pveconfig.File)) {
+func eachGuest(s *session.Session, c *inventory.Cluster, use func(parse.GuestRef, pveconfig.File)) {
 	files, ok := guestFiles.read(s, c.Server)
 	if !ok {
 		return
@@ -49,16 +51,16 @@ func eachGuest(s *collect.Session, c *collect.Cluster, use func(parse.GuestRef, 
 
 // Guest reads the typed configuration of one guest, and all its settings, which may be nil. A gate
 // that is too old for those leaves the result complete.
-func Guest(s *collect.Session, p *collect.Place) (config *parse.GuestConfig, whole *settings.Section, err error) {
-	collect.Together(func() { config, err = collect.ReadConfig(s, p) }, func() { whole = guestSection(s, p) })
+func Guest(s *session.Session, p *inventory.Place) (config *parse.GuestConfig, whole *settings.Section, err error) {
+	concurrent.Together(func() { config, err = inventory.ReadConfig(s, p) }, func() { whole = guestSection(s, p) })
 	if err == nil && whole != nil {
 		pveconfig.AddEmptyLines(whole, config.Current)
 	}
 	return config, whole, err
 }
 
-func guestSection(s *collect.Session, p *collect.Place) *settings.Section {
-	files := collect.Told(s, p.In.Server, guestFiles.command, guestFiles.parser, s.Tolerate)
+func guestSection(s *session.Session, p *inventory.Place) *settings.Section {
+	files := session.Told(s, p.In.Server, guestFiles.command, guestFiles.parser, s.Tolerate)
 	g := parse.GuestRef{VMID: p.VMID, Node: p.Node, Type: p.Type}
 	if file := files.Value[pveconfig.GuestPath(g)]; file != nil {
 		return new(file.Guest(g))
@@ -70,5 +72,5 @@ func guestSection(s *collect.Session, p *collect.Place) *settings.Section {
 }
 
 func unreadSettings(guests string) error {
-	return collect.Errorf(show.Internal, "could not read the settings of %s", guests)
+	return session.Errorf(show.Internal, "could not read the settings of %s", guests)
 }

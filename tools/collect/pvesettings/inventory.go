@@ -1,15 +1,19 @@
 package pvesettings
 
-import "pvelens/tools/collect"
+import (
+	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/session"
+)
 
 type firstInventory struct {
-	*collect.Inventory
-	need collect.Need
+	*inventory.Inventory
+	need inventory.Need
 }
 
 // Inventory lets the topics of one call share the first inventory, if it has what they need.
-func Inventory(s *collect.Session, need collect.Need) (*collect.Inventory, error) {
-	first, err := collect.Once(s, firstInventory{}, func() (firstInventory, error) {
+func Inventory(s *session.Session, need inventory.Need) (*inventory.Inventory, error) {
+	first, err := session.Once(s, firstInventory{}, func() (firstInventory, error) {
 		inv, err := collect.ReadInventory(s, need)
 		return firstInventory{inv, need}, err
 	})

@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Nodes reads the options of each node, including ACME, also if the node is offline.
-func Nodes(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
+func Nodes(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
 		files, ok := optionFiles.read(s, c.Server)
 		if !ok {
 			return nil
@@ -36,10 +38,10 @@ func onNode(node string, sections []settings.Section) []settings.Section {
 }
 
 // Repositories reads the APT sources of each node.
-func Repositories(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
-		return ofNodes(s, c, func(e *collect.Entry, node string) []settings.Section {
-			return onNode(node, collect.Tell(s, e, "apt-sources", pveconfig.ParseRepositories).Value)
+func Repositories(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
+		return ofNodes(s, c, func(e *session.Entry, node string) []settings.Section {
+			return onNode(node, session.Tell(s, e, "apt-sources", pveconfig.ParseRepositories).Value)
 		})
 	})
 	listing.KnownKeys = pveconfig.RepositoryKeys
@@ -62,16 +64,16 @@ func RejectedRepositories(repositories []settings.Section) string {
 }
 
 // EnabledRepositories returns the URLs of a node's enabled APT sources, or nil if they were not read.
-func EnabledRepositories(s *collect.Session, at collect.Site) (urls []string) {
+func EnabledRepositories(s *session.Session, at inventory.Site) (urls []string) {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return nil
 	}
-	repositories := collect.Told(s, e, "apt-sources", pveconfig.ParseRepositories, s.Tolerate).Value
+	repositories := session.Told(s, e, "apt-sources", pveconfig.ParseRepositories, s.Tolerate).Value
 	if rejection := pveconfig.Rejection(at.Node, repositories); rejection != "" {
-		s.Miss(at.Node, collect.Errorf(show.Config, "%s, so newer updates are unknown", rejection).WithHint("`pvelens settings repositories` shows the entry"))
+		s.Miss(at.Node, session.Errorf(show.Config, "%s, so newer updates are unknown", rejection).WithHint("`pvelens settings repositories` shows the entry"))
 	} else if doubt := pveconfig.PossibleRejection(at.Node, repositories); doubt != "" {
-		s.Tolerate(at.Node, collect.Errorf(show.Unsupported, "%s", doubt).WithCause(show.CauseNotInspectable))
+		s.Tolerate(at.Node, session.Errorf(show.Unsupported, "%s", doubt).WithCause(show.CauseNotInspectable))
 	}
 	for _, r := range repositories {
 		for _, setting := range r.Settings {
@@ -84,12 +86,12 @@ func EnabledRepositories(s *collect.Session, at collect.Site) (urls []string) {
 }
 
 // Certificates reads the certificates of each node, and which of them ACME renews.
-func Certificates(s *collect.Session, inv *collect.Inventory) settings.Listing {
-	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
-		return ofNodes(s, c, func(e *collect.Entry, node string) []settings.Section {
-			sections, err := collect.Hear(s, e, "certificate-files", pveconfig.ParseCertificates)
+func Certificates(s *session.Session, inv *inventory.Inventory) settings.Listing {
+	listing := ofClusters(s, inv, func(c *inventory.Cluster) []settings.Section {
+		return ofNodes(s, c, func(e *session.Entry, node string) []settings.Section {
+			sections, err := session.Hear(s, e, "certificate-files", pveconfig.ParseCertificates)
 			if err != nil {
-				sections = show.Each(collect.ReadCertificates(s, e).Value, pveconfig.DatedCertificate)
+				sections = show.Each(nodestatus.ReadCertificates(s, e).Value, pveconfig.DatedCertificate)
 			}
 			files, _ := optionFiles.read(s, c.Server)
 			if acme := files[nodeFile(node)].Top().WithPrefix("acme"); !acme.IsEmpty() {

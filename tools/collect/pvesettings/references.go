@@ -3,15 +3,16 @@ package pvesettings
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // referencesOf returns what the jobs, nodes, storages and guests of a cluster refer to.
-func referencesOf(s *collect.Session, c *collect.Cluster, files pveconfig.Files) (found []pveconfig.Reference) {
+func referencesOf(s *session.Session, c *inventory.Cluster, files pveconfig.Files) (found []pveconfig.Reference) {
 	defaults := backupDefaults(s, c)
 	for _, job := range append(show.Each(jobsFile.parts(files), jobsFile.section), cronJobs(s, c)...) {
 		if job.Kind != jobsFile.kind { // other jobs write no backups

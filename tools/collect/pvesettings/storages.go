@@ -6,25 +6,27 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/model"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 var storageFile = sectionFile{name: "storage.cfg", kind: kindStorage}
 
 // StorageNeed is what [Storages] needs of the inventory.
-const StorageNeed = collect.NeedCluster | collect.NeedConfigs
+const StorageNeed = inventory.NeedCluster | inventory.NeedConfigs
 
 // Storages reads each storage's definition and what uses it. It lists the disks and backups only of
 // the storage with the given ID, because that can wake a disk.
 func Storages(listed string) Reader {
-	return func(s *collect.Session, inv *collect.Inventory) settings.Listing {
+	return func(s *session.Session, inv *inventory.Inventory) settings.Listing {
 		s.Whole = true // disks as well as backups
-		listing := ofClusters(s, inv, func(c *collect.Cluster) (sections []settings.Section) {
+		listing := ofClusters(s, inv, func(c *inventory.Cluster) (sections []settings.Section) {
 			files, ok := clusterFiles.read(s, c.Server)
 			if !ok {
 				return nil
@@ -55,7 +57,7 @@ func Storages(listed string) Reader {
 
 // referencesByPath returns the references that can reach a volume without naming its storage: paths
 // that belong to no storage, and the names of volumes in withheld keys such as args.
-func referencesByPath(c *collect.Cluster, all []pveconfig.Reference, storages []pveconfig.Part) []pveconfig.Reference {
+func referencesByPath(c *inventory.Cluster, all []pveconfig.Reference, storages []pveconfig.Part) []pveconfig.Reference {
 	found := show.Only(all, func(r pveconfig.Reference) bool {
 		return strings.HasPrefix(r.Target, "/") && !slices.ContainsFunc(storages, r.IsOn)
 	})
@@ -79,8 +81,8 @@ func addUsers(section *settings.Section, users []string, all bool) {
 }
 
 // addContent lists the storage once if it is shared, and otherwise on each node.
-func addContent(s *collect.Session, c *collect.Cluster, section *settings.Section, references []pveconfig.Reference) {
-	if !c.Has(collect.NeedCluster) {
+func addContent(s *session.Session, c *inventory.Cluster, section *settings.Section, references []pveconfig.Reference) {
+	if !c.Has(inventory.NeedCluster) {
 		return
 	}
 	storage := model.Find(c.Cluster.Storages, func(st parse.StorageConfig) bool { return st.ID == section.ID })
@@ -89,9 +91,9 @@ func addContent(s *collect.Session, c *collect.Cluster, section *settings.Sectio
 	}
 	show.Sort(references, func(a, b pveconfig.Reference) int { return cmp.Compare(a.Use, b.Use) })
 	areAllUsersKnown := s.IsComplete()
-	for _, source := range collect.ListContent(s, c, *storage, nil) {
+	for _, source := range storages.ListContent(s, c, *storage, nil) {
 		if !source.Whole() {
-			s.Miss(source.Node, collect.Errorf(cmp.Or(source.Problem.Code, show.Internal), "storage %s was not listed in full: %s",
+			s.Miss(source.Node, session.Errorf(cmp.Or(source.Problem.Code, show.Internal), "storage %s was not listed in full: %s",
 				show.ID(storage.ID), cmp.Or(source.Reason, "some entries have no name")))
 		}
 		if source.Content == nil {

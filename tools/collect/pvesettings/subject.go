@@ -5,18 +5,19 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Select keeps the sections that a subject names. If that is a node or guest, it also keeps those
 // that apply to it.
-func Select(s *collect.Session, inv *collect.Inventory, listing settings.Listing, subject collect.Text) (settings.Listing, error) {
+func Select(s *session.Session, inv *inventory.Inventory, listing settings.Listing, subject inventory.Text) (settings.Listing, error) {
 	name, all := string(subject), listing
 	node, _ := inv.Node(name)
 	guest, guestErr := inv.Find(subject)
@@ -44,7 +45,7 @@ func Select(s *collect.Session, inv *collect.Inventory, listing settings.Listing
 	case len(listing.Sections) > 0, !s.IsComplete():
 	case machine != "":
 		listing.Summary = "Nothing in this topic applies to " + machine + "."
-	case guestErr != nil && collect.AsError(guestErr).Code == show.Ambiguous:
+	case guestErr != nil && session.AsError(guestErr).Code == show.Ambiguous:
 		return listing, guestErr
 	default:
 		return listing, locate.UnknownName("entry of this topic", name, show.Each(all.Subjects(), show.Clean))
@@ -59,14 +60,14 @@ func canConcernGuest(x settings.Section) bool {
 
 // A scope holds the sections of one topic in one cluster, and follows their references.
 type scope struct {
-	s        *collect.Session
-	cluster  *collect.Cluster
+	s        *session.Session
+	cluster  *inventory.Cluster
 	label    string
 	sections []settings.Section
 	nodeOf   map[string]string // by VMID
 }
 
-func newScope(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, all []settings.Section) scope {
+func newScope(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster, all []settings.Section) scope {
 	in := scope{s: s, cluster: c, label: inv.Label(c), nodeOf: map[string]string{}}
 	in.sections = show.Only(all, func(x settings.Section) bool { return x.Cluster == in.label })
 	for _, g := range c.State.Guests {
@@ -163,7 +164,7 @@ func chooses(job settings.Section, g model.Guest) bool {
 
 func (in scope) fileOf(g model.Guest) (parse.GuestRef, pveconfig.File) {
 	ref := parse.GuestRef{VMID: g.VMID, Node: g.Node, Type: g.Type}
-	file, _ := collect.Once(in.s, guestFileKey{in.cluster, ref}, func() (pveconfig.File, error) {
+	file, _ := session.Once(in.s, guestFileKey{in.cluster, ref}, func() (pveconfig.File, error) {
 		files, ok := guestFiles.read(in.s, in.cluster.Server)
 		file := files[pveconfig.GuestPath(ref)]
 		if ok && file == nil {
@@ -175,7 +176,7 @@ func (in scope) fileOf(g model.Guest) (parse.GuestRef, pveconfig.File) {
 }
 
 type guestFileKey struct {
-	cluster *collect.Cluster
+	cluster *inventory.Cluster
 	guest   parse.GuestRef
 }
 

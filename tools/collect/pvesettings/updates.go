@@ -1,25 +1,28 @@
 package pvesettings
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/pveconfig"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 )
 
-// UpdateFacts is [collect.ReadUpdates] with any malformed source. The other facts stand
+// UpdateFacts is [nodestatus.ReadUpdates] with any malformed source. The other facts stand
 // without it.
-func UpdateFacts(s *collect.Session, inv *collect.Inventory, at collect.Site) (facts model.UpdateFacts) {
+func UpdateFacts(s *session.Session, inv *inventory.Inventory, at inventory.Site) (facts model.UpdateFacts) {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
-		return collect.ReadUpdates(s, inv, at)
+		return nodestatus.ReadUpdates(s, inv, at)
 	}
 	var sources []settings.Section
-	collect.Together(
-		func() { facts = collect.ReadUpdates(s, inv, at) },
-		func() { sources, err = collect.Hear(s, e, "apt-sources", pveconfig.ParseRepositories) },
+	concurrent.Together(
+		func() { facts = nodestatus.ReadUpdates(s, inv, at) },
+		func() { sources, err = session.Hear(s, e, "apt-sources", pveconfig.ParseRepositories) },
 	)
-	if err != nil && !collect.IsUnrecorded(err) && len(facts.Repos) > 0 {
+	if err != nil && !session.IsUnrecorded(err) && len(facts.Repos) > 0 {
 		s.Tolerate(e.Name(), err)
 	}
 	facts.MalformedSource = pveconfig.MalformedSource(sources)

@@ -4,16 +4,20 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/treesearch"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Read returns what changed on a running host within [Window]. It usually sends two commands,
 // which start Perl only for a VM. What it cannot read is a gap of the result, not of the session.
-func Read(s *collect.Session, inv *collect.Inventory, host services.Host) History {
+func Read(s *session.Session, inv *inventory.Inventory, host services.Host) History {
 	if host.State != services.Running {
 		return History{gaps: []string{"changes inside " + host.Who + " can be seen only while it runs"}}
 	}
@@ -23,7 +27,7 @@ func Read(s *collect.Session, inv *collect.Inventory, host services.Host) Histor
 	search, place, filesErr := searcher(s, inv, host)
 	logErr := filesErr
 	if filesErr == nil {
-		collect.Together(
+		concurrent.Together(
 			func() { files, filesErr = search("changed", "files") },
 			func() { log, logErr = search("package", "log") },
 		)
@@ -41,15 +45,15 @@ func Read(s *collect.Session, inv *collect.Inventory, host services.Host) Histor
 	}
 	h.gaps = gaps(filesErr, logErr)
 	if omitted != nil {
-		h.gaps = append(h.gaps, "some changed files were not read: "+collect.AsError(omitted).Message)
+		h.gaps = append(h.gaps, "some changed files were not read: "+session.AsError(omitted).Message)
 	}
 	h.Errors = show.Only([]error{filesErr, logErr, omitted}, func(err error) bool { return err != nil })
 	return h
 }
 
 func gaps(filesErr, logErr error) (clauses []string) {
-	reason := func(err error) string { return show.Clean(collect.AsError(err).Message) }
-	if filesErr != nil && logErr != nil && collect.CauseOf(filesErr) == collect.CauseOf(logErr) {
+	reason := func(err error) string { return show.Clean(session.AsError(err).Message) }
+	if filesErr != nil && logErr != nil && session.CauseOf(filesErr) == session.CauseOf(logErr) {
 		return []string{"changed files and packages were not read: " + reason(filesErr)}
 	}
 	if filesErr != nil {
@@ -64,13 +68,13 @@ func gaps(filesErr, logErr error) (clauses []string) {
 // A search runs the host's variant of changed-files or package-log.
 type search func(noun, verb string) ([]byte, error)
 
-func searcher(s *collect.Session, inv *collect.Inventory, host services.Host) (search, *collect.DockerPlace, error) {
+func searcher(s *session.Session, inv *inventory.Inventory, host services.Host) (search, *docker.DockerPlace, error) {
 	for _, e := range s.Dockers {
-		if place := collect.NewDockerHost(e); place.Place.Subject("") == host.Subject {
+		if place := docker.NewDockerHost(e); place.Place.Subject("") == host.Subject {
 			return hostSearcher(s, place)
 		}
 	}
-	for _, c := range cmp.Or(inv, &collect.Inventory{}).Clusters {
+	for _, c := range cmp.Or(inv, &inventory.Inventory{}).Clusters {
 		if inv.Label(c) != host.Cluster || !slices.Contains(c.Nodes(), host.Node) {
 			continue
 		}
@@ -80,28 +84,28 @@ func searcher(s *collect.Session, inv *collect.Inventory, host services.Host) (s
 		}
 		if host.Kind == services.Node {
 			return func(noun, _ string) ([]byte, error) {
-				return collect.Hear(s, e, show.Either(noun == "package", "package-log", "host-changed-files"), raw)
-			}, collect.NewDockerHost(e), nil
+				return session.Hear(s, e, show.Either(noun == "package", "package-log", "host-changed-files"), raw)
+			}, docker.NewDockerHost(e), nil
 		}
 		for _, p := range inv.Places(c) {
 			if p.VMID == host.VMID {
-				if fallback := collect.FindFallbackHost(s, p); fallback != nil {
-					return hostSearcher(s, collect.NewDockerHost(fallback))
+				if fallback := docker.FindFallbackHost(s, p); fallback != nil {
+					return hostSearcher(s, docker.NewDockerHost(fallback))
 				}
-				_, err := collect.ReadConfig(s, p)
-				return func(noun, verb string) ([]byte, error) { return collect.SearchGuest(s, e, p, noun, verb) }, collect.NewDockerPlace(p), err
+				_, err := inventory.ReadConfig(s, p)
+				return func(noun, verb string) ([]byte, error) { return guestos.Search(s, e, p, noun, verb) }, docker.NewDockerPlace(p), err
 			}
 		}
 	}
-	return nil, nil, collect.Errorf(show.NotFound, "%s was not found", host.Who)
+	return nil, nil, session.Errorf(show.NotFound, "%s was not found", host.Who)
 }
 
-func hostSearcher(s *collect.Session, place *collect.DockerPlace) (search, *collect.DockerPlace, error) {
-	if _, err := collect.ReadRuntimes(s, place.Machine); err != nil { // shows its automounts
+func hostSearcher(s *session.Session, place *docker.DockerPlace) (search, *docker.DockerPlace, error) {
+	if _, err := guestos.ReadRuntimes(s, place.Machine); err != nil { // shows its automounts
 		return nil, nil, err
 	}
 	return func(noun, verb string) ([]byte, error) {
-		return collect.Hear(s, place.Entry, "host-"+noun+"-"+verb, raw)
+		return session.Hear(s, place.Entry, "host-"+noun+"-"+verb, raw)
 	}, place, nil
 }
 

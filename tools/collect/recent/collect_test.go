@@ -10,8 +10,10 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -25,8 +27,8 @@ func changesIn(t *testing.T, scenario, subject string, spoil fixtures.Spoil) His
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &collect.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
-	inv, _ := collect.ReadInventory(s, collect.NeedConfigs) // nil without nodes
+	s := &session.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
+	inv, _ := collect.ReadInventory(s, inventory.NeedConfigs) // nil without nodes
 	hosts := survey.All(s, inv, nil)
 	host := hosts[slices.IndexFunc(hosts, func(h services.Host) bool { return strings.HasPrefix(h.Subject, subject) })]
 	return Read(s, inv, host)

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,11 +27,11 @@ type SettingChange struct {
 
 // Settings returns the changes to a guest's configuration, its firewall and its node's network. The times of their
 // files show them without an earlier scan. edits are those of the baseline, which are returned even with an error.
-func Settings(s *collect.Session, guest *collect.Place, edits []normal.Edit) (changes []SettingChange, err error) {
+func Settings(s *session.Session, guest *inventory.Place, edits []normal.Edit) (changes []SettingChange, err error) {
 	var stamps []parse.Stamp
 	node, err := guest.In.At(guest.Node)
 	if err == nil {
-		stamps, err = collect.Hear(s, node, "config-times", parse.Stamps)
+		stamps, err = session.Hear(s, node, "config-times", parse.Stamps)
 	}
 	writtenAt := func(file string) (at time.Time) {
 		if stamp := model.Find(stamps, func(stamp parse.Stamp) bool { return stamp.Path == file }); stamp != nil {
@@ -65,7 +66,7 @@ func Settings(s *collect.Session, guest *collect.Place, edits []normal.Edit) (ch
 
 // addsIdleDevice reports whether an edit gives an LXC guest a network device without an address, which carries
 // none of its traffic. A VM configures its own.
-func addsIdleDevice(guest *collect.Place, e normal.Edit) bool {
+func addsIdleDevice(guest *inventory.Place, e normal.Edit) bool {
 	if guest.Type != "lxc" || guest.Config == nil || e.From != "" {
 		return false
 	}
@@ -99,8 +100,8 @@ func stagesOf(setting string) []impact.Stage {
 
 // wasLocked reports whether a backup, a snapshot or a migration of a guest was under way. Each writes its
 // configuration, if only to lock it. The task of a backup job does not name its guests.
-func wasLocked(s *collect.Session, node *collect.Entry, vmid int, at time.Time) bool {
-	log, _ := collect.Hear(s, node, "node-tasks", parse.Tasks) // without it, the write counts
+func wasLocked(s *session.Session, node *session.Entry, vmid int, at time.Time) bool {
+	log, _ := session.Hear(s, node, "node-tasks", parse.Tasks) // without it, the write counts
 	return slices.ContainsFunc(log.Tasks, func(t parse.Task) bool {
 		locks := t.Type == "vzdump" || strings.HasSuffix(t.Type, "snapshot") || strings.HasSuffix(t.Type, "migrate")
 		return locks && model.ValueOr(t.VMID, vmid) == vmid && t.Start <= at.Unix() && at.Unix() <= model.ValueOr(t.End, s.Judged.Unix())

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -42,7 +44,7 @@ var (
 )
 
 // onGuest returns the operations that touch a guest, the most general first.
-func (w *Work) onGuest(p *collect.Place) []operation {
+func (w *Work) onGuest(p *inventory.Place) []operation {
 	e, _ := p.In.At(p.Node)
 	tasks := w.tasksAbout(p)
 	ops := append([]operation{w.byNode(p, e, tasks)}, w.byTasks(p, tasks)...)
@@ -57,11 +59,11 @@ func (w *Work) onGuest(p *collect.Place) []operation {
 
 // tasksAbout returns a guest's tasks from all nodes, since a migration runs on the node that it
 // leaves. Running tasks come first, then those that ended last.
-func (w *Work) tasksAbout(p *collect.Place) []parse.Task {
-	type key struct{ *collect.Cluster }
+func (w *Work) tasksAbout(p *inventory.Place) []parse.Task {
+	type key struct{ *inventory.Cluster }
 	c := p.In
-	byGuest, _ := collect.Once(w.s, key{c}, func() (map[int][]parse.Task, error) {
-		all := slices.Concat(collect.Each(c.Nodes(), func(name string) []parse.Task {
+	byGuest, _ := session.Once(w.s, key{c}, func() (map[int][]parse.Task, error) {
+		all := slices.Concat(concurrent.Each(c.Nodes(), func(name string) []parse.Task {
 			e, _ := c.At(name)
 			return show.Only(w.tasksOf(e), func(t parse.Task) bool {
 				current := t.Runs(c.Boot(name)) || t.End != nil && w.within(bulkLimit, unix(*t.End))
@@ -80,7 +82,7 @@ func (w *Work) tasksAbout(p *collect.Place) []parse.Task {
 }
 
 // byNode returns what a guest's node is doing to all its guests.
-func (w *Work) byNode(p *collect.Place, e *collect.Entry, tasks []parse.Task) operation {
+func (w *Work) byNode(p *inventory.Place, e *session.Entry, tasks []parse.Task) operation {
 	power := w.powerOf(w.member(p.In, p.Node))
 	boot := p.In.Boot(p.Node)
 	runs := func(taskType string) bool {
@@ -106,7 +108,7 @@ func (w *Work) byNode(p *collect.Place, e *collect.Entry, tasks []parse.Task) op
 	return operation{}
 }
 
-func (w *Work) byTasks(p *collect.Place, tasks []parse.Task) (ops []operation) {
+func (w *Work) byTasks(p *inventory.Place, tasks []parse.Task) (ops []operation) {
 	for i, t := range tasks {
 		kind := taskKinds[t.Type]
 		text := p.Who() + " is " + kind.doing
@@ -126,7 +128,7 @@ func (w *Work) justSucceeded(t parse.Task) bool {
 }
 
 // haService is the zero value for a guest without HA.
-func haService(p *collect.Place) parse.HAService {
+func haService(p *inventory.Place) parse.HAService {
 	sid := model.HAID(p.Type, p.VMID)
 	return model.ValueOr(model.Find(model.ManagerOf(p.In.Ha).Services, func(s parse.HAService) bool { return s.SID == sid }), parse.HAService{})
 }
@@ -136,7 +138,7 @@ func awaitsStart(s parse.HAService) bool {
 }
 
 // byHA covers the gaps between the tasks with which HA moves a guest.
-func (w *Work) byHA(p *collect.Place, tasks []parse.Task) operation {
+func (w *Work) byHA(p *inventory.Place, tasks []parse.Task) operation {
 	service := haService(p)
 	reports := func(at *int64) bool { return at != nil && w.within(bootLimit, unix(*at)) }
 	if !reports(model.ManagerOf(p.In.Ha).Timestamp) || !reports(model.LRMOf(p.In.Ha, p.Node).Timestamp) {
@@ -157,7 +159,7 @@ func (w *Work) byHA(p *collect.Place, tasks []parse.Task) operation {
 
 // byBackup needs the guest's own log, because a job's task names no guest. vzdump stops and starts
 // a container without a task, and releases its lock before the start.
-func (w *Work) byBackup(p *collect.Place, e *collect.Entry) operation {
+func (w *Work) byBackup(p *inventory.Place, e *session.Entry) operation {
 	backups := show.Only(w.tasksOf(e), func(t parse.Task) bool { return t.Type == "vzdump" && model.ValueOr(t.VMID, p.VMID) == p.VMID })
 	op := operation{p.Who() + " is being backed up", down}
 	locked := p.Lock == "backup"
@@ -168,7 +170,7 @@ func (w *Work) byBackup(p *collect.Place, e *collect.Entry) operation {
 	log := model.Find(read(w, e, "backup-logs", parse.BackupLogs), func(l parse.BackupLog) bool { return l.VMID == p.VMID && !l.Finished && !l.Failed })
 	var began time.Time
 	if log != nil {
-		began, _ = time.ParseInLocation(time.DateTime, log.Started, collect.ReadZone(w.s, e))
+		began, _ = time.ParseInLocation(time.DateTime, log.Started, inventory.ReadZone(w.s, e))
 	}
 	if !locked && began.Before(unix(task.Start)) {
 		return operation{}
@@ -182,7 +184,7 @@ func (w *Work) byBackup(p *collect.Place, e *collect.Entry) operation {
 }
 
 // byUptime finds a guest that has just started, even without a task, as after a reboot from inside.
-func (w *Work) byUptime(p *collect.Place, e *collect.Entry) operation {
+func (w *Work) byUptime(p *inventory.Place, e *session.Entry) operation {
 	op := operation{p.Who() + " is starting", justStarted}
 	var booted time.Time
 	switch h := w.hosts[p.Subject()]; {

@@ -3,7 +3,8 @@ package routine
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 )
@@ -16,15 +17,15 @@ func (w *Work) Slows(subject string) bool {
 		return true
 	}
 	if p := w.guests[subject]; p != nil {
-		return w.loadsDisks(collect.Site{Cluster: p.In, Node: p.Node})
+		return w.loadsDisks(inventory.Site{Cluster: p.In, Node: p.Node})
 	}
 	n := w.nodes[subject]
-	return n != nil && n.cluster != nil && w.loadsDisks(collect.Site{Cluster: n.cluster, Node: n.name})
+	return n != nil && n.cluster != nil && w.loadsDisks(inventory.Site{Cluster: n.cluster, Node: n.name})
 }
 
-func (w *Work) loadsDisks(at collect.Site) bool {
+func (w *Work) loadsDisks(at inventory.Site) bool {
 	e, _ := at.Cluster.At(at.Node)
-	storage := collect.ReadStorages(w.s, w.inv, at.Cluster, at.Wants, model.ComponentZPool).Sites[at.Node]
+	storage := storages.Read(w.s, w.inv, at.Cluster, at.Wants, model.ComponentZPool).Sites[at.Node]
 	copies := func(t parse.Task) bool {
 		return (taskKinds[t.Type].copies || slices.Contains(otherCopyingTasks, t.Type)) && t.Runs(at.Cluster.Boot(at.Node))
 	}

@@ -7,20 +7,21 @@ import (
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // A node is a cluster member, or another SSH destination of the profile.
 type node struct {
 	subject, name string
-	host          string           // its subject while no cluster is known
-	cluster       *collect.Cluster // nil for another destination
-	entry         *collect.Entry   // set for another destination
-	power         *power           // nil until it is needed
+	host          string             // its subject while no cluster is known
+	cluster       *inventory.Cluster // nil for another destination
+	entry         *session.Entry     // set for another destination
+	power         *power             // nil until it is needed
 }
 
 // A stage is a part of a node's reboot.
@@ -71,14 +72,14 @@ func (w *Work) listNodes() {
 }
 
 // member is nil for a node that has been removed.
-func (w *Work) member(c *collect.Cluster, name string) *node {
+func (w *Work) member(c *inventory.Cluster, name string) *node {
 	return w.nodes[model.Subject(w.inv.Label(c), "node", name)]
 }
 
 // answering returns the entry through which a node can be asked about itself, or nil.
-func (w *Work) answering(n *node) *collect.Entry {
-	for e, site := range collect.NodesWithoutClusterFS(w.s) {
-		if e == n.entry || n.cluster != nil && site == (collect.Site{Cluster: n.cluster, Node: n.name}) {
+func (w *Work) answering(n *node) *session.Entry {
+	for e, site := range inventory.NodesWithoutClusterFS(w.s) {
+		if e == n.entry || n.cluster != nil && site == (inventory.Site{Cluster: n.cluster, Node: n.name}) {
 			return e
 		}
 	}
@@ -111,7 +112,7 @@ func (w *Work) powerOf(n *node) power {
 }
 
 // tasksOf returns a node's tasks, the latest first.
-func (w *Work) tasksOf(e *collect.Entry) []parse.Task {
+func (w *Work) tasksOf(e *session.Entry) []parse.Task {
 	if e == nil || e.Role != allowlist.PVE {
 		return nil
 	}
@@ -120,7 +121,7 @@ func (w *Work) tasksOf(e *collect.Entry) []parse.Task {
 
 // ownAccount reads the stage of a node that answers. systemd stops pvescheduler first, then
 // pve-guests, which runs stopall and cannot be stopped by hand. It starts them in reverse order.
-func (w *Work) ownAccount(e *collect.Entry, name string, boot int64) power {
+func (w *Work) ownAccount(e *session.Entry, name string, boot int64) power {
 	units := read(w, e, "node-units", parse.NodeUnits)
 	guests := units.Service("pve-guests")
 	var announced time.Time
@@ -198,7 +199,7 @@ func (w *Work) absence(n *node) power {
 
 func (w *Work) remembered() []history.Shutdown {
 	type key struct{}
-	shutdowns, _ := collect.Once(w.s, key{}, func() ([]history.Shutdown, error) {
+	shutdowns, _ := session.Once(w.s, key{}, func() ([]history.Shutdown, error) {
 		return cmp.Or(history.Folder(w.s.History).Last(), &history.Look{}).Shutdowns, nil
 	})
 	return shutdowns
@@ -207,7 +208,7 @@ func (w *Work) remembered() []history.Shutdown {
 // departure returns when a member was shut down, as its cluster saw it, or zero. Its HA resource
 // manager, which runs even without HA, signs off before sshd stops. Corosync does so later, but
 // also when only that service is stopped.
-func (w *Work) departure(c *collect.Cluster, name string) time.Time {
+func (w *Work) departure(c *inventory.Cluster, name string) time.Time {
 	member := c.State.Members.Find(name)
 	if member == nil || member.ID == nil {
 		return time.Time{}

@@ -7,12 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/ceph"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,7 +25,7 @@ func (w *Work) behindShared(f *judge.Finding) *operation {
 		return w.causing(clients, w.machineAt(addressOf(n.entry)))
 	}
 	thing := model.ThingOf(f.Subject)
-	i := slices.IndexFunc(w.inv.Clusters, func(c *collect.Cluster) bool { return w.inv.Label(c) == thing.Cluster })
+	i := slices.IndexFunc(w.inv.Clusters, func(c *inventory.Cluster) bool { return w.inv.Label(c) == thing.Cluster })
 	if i < 0 || w.inv.Clusters[i].Cluster == nil {
 		return nil
 	}
@@ -66,13 +68,13 @@ func (w *Work) behindShared(f *judge.Finding) *operation {
 	return nil
 }
 
-func offlineMembers(c *collect.Cluster) []string {
+func offlineMembers(c *inventory.Cluster) []string {
 	return show.Only(c.Nodes(), func(name string) bool { return model.Offline(c.State, name) })
 }
 
 // behindMissingVotes allows for a node that has left corosync but is still listed as online, and
 // for one that answers before it has joined.
-func (w *Work) behindMissingVotes(c *collect.Cluster) *operation {
+func (w *Work) behindMissingVotes(c *inventory.Cluster) *operation {
 	if offline := offlineMembers(c); len(offline) > 0 {
 		op := w.onAll(down, c, offline...)
 		if op == nil && !slices.ContainsFunc(offline, func(name string) bool { return c.Isolated(name) == nil }) {
@@ -90,8 +92,8 @@ var cephSymptoms = map[string]effect{
 }
 
 // behindCeph excuses lost redundancy, but never blocked I/O or a daemon on another node.
-func (w *Work) behindCeph(f *judge.Finding, c *collect.Cluster) *operation {
-	_, health := collect.ReadCeph(w.s, c)
+func (w *Work) behindCeph(f *judge.Finding, c *inventory.Cluster) *operation {
+	_, health := ceph.ReadHealth(w.s, c)
 	if !health.Ok || f.Severity == judge.Critical {
 		return nil
 	}
@@ -108,23 +110,23 @@ func (w *Work) behindCeph(f *judge.Finding, c *collect.Cluster) *operation {
 }
 
 // reboots returns, for each member, the stage of its reboot that has the effect, or nil.
-func (w *Work) reboots(e effect, c *collect.Cluster, members []string) []*operation {
+func (w *Work) reboots(e effect, c *inventory.Cluster, members []string) []*operation {
 	return show.Each(members, func(name string) *operation {
 		op := w.powerOf(w.member(c, name)).operation()
 		return show.Either(op.effects&e != 0, &op, nil)
 	})
 }
 
-func (w *Work) onAny(e effect, c *collect.Cluster, members ...string) *operation {
+func (w *Work) onAny(e effect, c *inventory.Cluster, members ...string) *operation {
 	return cmp.Or(w.reboots(e, c, members)...)
 }
 
-func (w *Work) onAll(e effect, c *collect.Cluster, members ...string) *operation {
+func (w *Work) onAll(e effect, c *inventory.Cluster, members ...string) *operation {
 	ops := w.reboots(e, c, members)
 	return show.Either(slices.Contains(ops, nil), nil, cmp.Or(ops...))
 }
 
-func addressOf(e *collect.Entry) string {
+func addressOf(e *session.Entry) string {
 	if h := e.Host.Load(); h != nil && h.Target != nil {
 		return h.Target.HostName
 	}

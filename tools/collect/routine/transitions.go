@@ -1,8 +1,9 @@
 package routine
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -14,16 +15,16 @@ func (w *Work) closedLogins(n *node) bool {
 	case n.cluster != nil:
 		_, err = n.cluster.At(n.name)
 	case w.answering(n) != nil:
-		_, err = collect.Hear(w.s, n.entry, "node-proc", parse.ParseNodeProc)
+		_, err = session.Hear(w.s, n.entry, "node-proc", parse.ParseNodeProc)
 	default:
-		return collect.IsShuttingDown(w.s, n.entry)
+		return inventory.IsShuttingDown(w.s, n.entry)
 	}
-	return collect.CauseOf(err) == show.CauseShuttingDown
+	return session.CauseOf(err) == show.CauseShuttingDown
 }
 
 // justReturned reports whether a member is back from a shutdown, but too recently for the list of
 // members, which is read at the start of a scan.
-func (w *Work) justReturned(c *collect.Cluster, id int64) bool {
+func (w *Work) justReturned(c *inventory.Cluster, id int64) bool {
 	joined := unix(read(w, c.Server, "departures", parse.Returns)[id])
 	return w.within(powerLimit, joined) && w.s.Judged.Sub(joined) < handoverLimit
 }

@@ -6,29 +6,30 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Work finds operations on demand, mostly from what a scan has already read. What cannot be read
 // explains nothing. It is not safe for concurrent use.
 type Work struct {
-	s      *collect.Session
-	inv    *collect.Inventory
+	s      *session.Session
+	inv    *inventory.Inventory
 	hosts  map[string]*services.Host // by subject, as are the other maps
-	guests map[string]*collect.Place
+	guests map[string]*inventory.Place
 	nodes  map[string]*node
 }
 
 // Find returns the work in an inventory. hosts are the machines that were examined.
-func Find(s *collect.Session, inv *collect.Inventory, guests []*collect.Place, hosts []services.Host) *Work {
+func Find(s *session.Session, inv *inventory.Inventory, guests []*inventory.Place, hosts []services.Host) *Work {
 	w := &Work{
-		s: s.Isolated(), inv: inv, guests: map[string]*collect.Place{}, nodes: map[string]*node{},
+		s: s.Isolated(), inv: inv, guests: map[string]*inventory.Place{}, nodes: map[string]*node{},
 		hosts: model.Index(hosts, func(h *services.Host) string { return h.Subject }),
 	}
 	for _, p := range guests {
@@ -79,7 +80,7 @@ func (w *Work) IsBooting(subject string) bool {
 // nothing of the session alive.
 func (w *Work) Interrupted() func(code, subject string) bool {
 	machines := map[string]effect{}
-	backupServers := show.Each(w.s.BackupServers, func(e *collect.Entry) string { return model.HostSubject(e.Dest) })
+	backupServers := show.Each(w.s.BackupServers, func(e *session.Entry) string { return model.HostSubject(e.Dest) })
 	for _, subject := range slices.AppendSeq(backupServers, maps.Keys(w.hosts)) {
 		for _, op := range w.operationsOn(subject) {
 			if op.effects&servicesDown != 0 {
@@ -144,9 +145,9 @@ func (w *Work) within(limit time.Duration, since time.Time) bool {
 }
 
 // read returns the zero value if the machine or the command is unavailable.
-func read[T any](w *Work, e *collect.Entry, command string, parser func([]byte) (T, []parse.Note, error)) (value T) {
+func read[T any](w *Work, e *session.Entry, command string, parser func([]byte) (T, []parse.Note, error)) (value T) {
 	if e != nil {
-		value, _ = collect.Hear(w.s, e, command, parser)
+		value, _ = session.Hear(w.s, e, command, parser)
 	}
 	return value
 }

@@ -9,13 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/overtime"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -39,12 +41,12 @@ func (o Occasion) isPatrol() bool { return o == onPatrol }
 
 // Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
 // whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
-func (p *Plan) Ask(s *collect.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
+func (p *Plan) Ask(s *session.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
 	return p.inRound(s, chosen, occasion, round.run)
 }
 
 // inRound calls run with the stored memory, which it locks and then saves.
-func (p *Plan) inRound(s *collect.Session, chosen []*uptime.Site, occasion Occasion, run func(round, []*uptime.Site) bool) (cutOff bool) {
+func (p *Plan) inRound(s *session.Session, chosen []*uptime.Site, occasion Occasion, run func(round, []*uptime.Site) bool) (cutOff bool) {
 	defer s.InheritReads(p.s) // an alert about a site that cannot be asked rests on them
 	if len(chosen) == 0 && (occasion != Scan || len(p.known.Watchlist) == 0) {
 		return false
@@ -52,7 +54,7 @@ func (p *Plan) inRound(s *collect.Session, chosen []*uptime.Site, occasion Occas
 	p.Restrain(chosen)
 	r := round{Plan: p, memory: newMemory(), occasion: occasion}
 	r.probe = func(ctx context.Context, request probe.Request) probe.Result {
-		return collect.SendProbe(ctx, p.s, p.inv, request)
+		return probes.Send(ctx, p.s, p.inv, request)
 	}
 	if s.Source != "" {
 		r.memory = p.known
@@ -77,14 +79,14 @@ func (p *Plan) inRound(s *collect.Session, chosen []*uptime.Site, occasion Occas
 	}
 	for _, site := range chosen {
 		if mistake := site.PathMistake(); mistake != "" {
-			s.Note("", collect.Errorf(show.Config, "%s", mistake).WithHint("check its entry under probe_paths in the profile"))
+			s.Note("", session.Errorf(show.Config, "%s", mistake).WithHint("check its entry under probe_paths in the profile"))
 		}
 	}
 	if p.s.Ctx.Err() != nil {
-		s.Miss("", collect.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
+		s.Miss("", session.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
 	}
 	if err != nil {
-		s.Note("", collect.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
+		s.Note("", session.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 	}
 	return cutOff
 }
@@ -142,11 +144,11 @@ func (r round) ask(chosen, lookedUp []*uptime.Site) (lookups map[*uptime.Site]pr
 	for _, site := range named {
 		own[site] = site.Front.Host.Addresses
 	}
-	collect.Together(
+	concurrent.Together(
 		func() { r.send(endpointsOf(chosen)) },
 		func() {
-			lookups = collect.By(named, func(site *uptime.Site) probe.Lookup {
-				lookUp := func() probe.Lookup { return collect.LookUp(r.s, site.Host) }
+			lookups = concurrent.By(named, func(site *uptime.Site) probe.Lookup {
+				lookUp := func() probe.Lookup { return probes.LookUp(r.s, site.Host) }
 				return r.Names[site.URL()].confirmed(lookUp, own[site], r.pause())
 			})
 		},
@@ -219,7 +221,7 @@ func (r round) pace(endpoints []*uptime.Endpoint) {
 		byAddress[address] = append(byAddress[address], e)
 	}
 	addresses := slices.Collect(maps.Keys(byAddress))
-	spent := collect.Each(addresses, func(address netip.Addr) *budget {
+	spent := concurrent.Each(addresses, func(address netip.Addr) *budget {
 		b := newBudget(r.s.Ctx, byAddress[address][0].IsCautious, len(r.Refusals[address]))
 		p := pacer{budget: b, send: r.probe, now: r.s.Now(), pause: r.pause(), isRepeated: r.occasion.isPatrol()}
 		p.run(byAddress[address])
@@ -240,7 +242,7 @@ func (r round) recall(e *uptime.Endpoint) {
 	past := r.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
 	e.Request.Path = r.firstPath(past)
 	e.Past = past.Expecting(e.Request.Path)
-	e.IsCautious = e.Skip == "" && collect.NeedsCaution(r.s, e.Request.Address.Addr())
+	e.IsCautious = e.Skip == "" && probes.NeedsCaution(r.s, e.Request.Address.Addr())
 	switch {
 	case e.Closed && !e.Past.Worked():
 		e.Skip = cmp.Or(e.Skip, whyClosed(e))
@@ -288,7 +290,7 @@ func (r round) witness() []*uptime.Endpoint {
 	for _, site := range r.Sites {
 		if e := site.Front; e.Host.Kind == services.Node && e.Skip == "" && e.Result.Outcome == probe.NotSent {
 			e.Request.HandshakeOnly = true
-			e.Result = collect.SendProbe(r.s.Ctx, r.s, r.inv, e.Request)
+			e.Result = probes.Send(r.s.Ctx, r.s, r.inv, e.Request)
 			return []*uptime.Endpoint{e}
 		}
 	}

@@ -4,9 +4,11 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 )
 
 // An origin says from where probes last connected.
@@ -20,7 +22,7 @@ type origin struct {
 // Subject is that of a finding about all sites. The plan must have one.
 func (p *Plan) Subject() string { return p.subjectIn(p.inv.Label) }
 
-func (p *Plan) subjectIn(nameOf func(*collect.Cluster) string) string {
+func (p *Plan) subjectIn(nameOf func(*inventory.Cluster) string) string {
 	if p.inv == nil || len(p.inv.Clusters) == 0 {
 		return p.Sites[0].Front.Host.Subject
 	}
@@ -35,13 +37,13 @@ func (r round) rememberOrigin(endpoints []*uptime.Endpoint) {
 		}
 	}
 	if len(own) > 0 {
-		r.Origin = origin{own, r.subjectIn(func(c *collect.Cluster) string { return c.Name })}
+		r.Origin = origin{own, r.subjectIn(func(c *inventory.Cluster) string { return c.Name })}
 	}
 }
 
 // Away reports whether this computer has left every network from which its last probes connected.
 // That tells its own absence from a power cut.
-func Away(s *collect.Session) (place string, isAway bool) {
+func Away(s *session.Session) (place string, isAway bool) {
 	m, ok := storedMemory(s)
 	if !ok {
 		return "", false
@@ -49,7 +51,7 @@ func Away(s *collect.Session) (place string, isAway bool) {
 	return m.Origin.Place, m.Origin.wasLeft(s)
 }
 
-func (o origin) wasLeft(s *collect.Session) bool {
-	remains := func(a netip.Addr) bool { return !collect.HasLeft(s, a) }
+func (o origin) wasLeft(s *session.Session) bool {
+	remains := func(a netip.Addr) bool { return !probes.HasLeft(s, a) }
 	return len(o.Addresses) > 0 && !slices.ContainsFunc(o.Addresses, remains)
 }

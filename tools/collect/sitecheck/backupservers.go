@@ -3,12 +3,14 @@ package sitecheck
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -20,7 +22,7 @@ func (p *Plan) AddBackupServers() { p.addBackupServers(p.s.BackupServers...) }
 
 // AskBackupServer probes one server's interface, if a scan has seen it work. Only a scan knows
 // whether the interface belongs to a guest instead, whose limits then apply.
-func AskBackupServer(s *collect.Session, inv *collect.Inventory, e *collect.Entry) (*Plan, []*uptime.Site) {
+func AskBackupServer(s *session.Session, inv *inventory.Inventory, e *session.Entry) (*Plan, []*uptime.Site) {
 	m, ok := storedMemory(s)
 	if !ok || m.Origin.wasLeft(s) {
 		return nil, nil
@@ -34,13 +36,13 @@ func AskBackupServer(s *collect.Session, inv *collect.Inventory, e *collect.Entr
 	return p, known
 }
 
-func (p *Plan) addBackupServers(entries ...*collect.Entry) {
+func (p *Plan) addBackupServers(entries ...*session.Entry) {
 	const port = 8007
 	for _, e := range entries {
-		version, _ := collect.Hear(p.s, e, "pbs-version", parse.PBSVersion) // another check reports a failure
+		version, _ := session.Hear(p.s, e, "pbs-version", parse.PBSVersion) // another check reports a failure
 		name := show.Clean(model.HostName(e.Dest))
 		subject := "host/" + name
-		addresses := collect.FindProbeAddresses(p.s, p.inv, subject)
+		addresses := probes.FindAddresses(p.s, p.inv, subject)
 		isSurveyed := func(h services.Host) bool {
 			return h.Has(services.PortsPart) && slices.Contains(h.Addresses, addresses[0])
 		}

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -16,14 +18,14 @@ import (
 // disks. It reads only what a question needs, and wakes no disk.
 type diskLayout struct {
 	*Plan
-	node  collect.Site
-	entry *collect.Entry
+	node  inventory.Site
+	entry *session.Entry
 }
 
 func (l diskLayout) all() []model.DiskFacts { return l.hardDisks(l.node) }
 
 func (l diskLayout) mounts() []parse.Mount {
-	mounts, _ := collect.Hear(l.s, l.entry, "mounts", parse.Mounts) // the storage checks report a failure
+	mounts, _ := session.Hear(l.s, l.entry, "mounts", parse.Mounts) // the storage checks report a failure
 	return mounts
 }
 
@@ -137,10 +139,10 @@ func (l diskLayout) underPool(name string) (disks []model.DiskFacts) {
 
 // poolMembers leaves out the spares that are not in use.
 func (l diskLayout) poolMembers() map[string][]string {
-	type key struct{ collect.Site }
-	members, _ := collect.Once(l.s, key{l.node}, func() (map[string][]string, error) {
+	type key struct{ inventory.Site }
+	members, _ := session.Once(l.s, key{l.node}, func() (map[string][]string, error) {
 		members := map[string][]string{}
-		for _, pool := range collect.ReadStorages(l.s, l.inv, l.node.Cluster, l.node.Wants, model.ComponentZPool).Sites[l.node.Node].Pools {
+		for _, pool := range storages.Read(l.s, l.inv, l.node.Cluster, l.node.Wants, model.ComponentZPool).Sites[l.node.Node].Pools {
 			for _, d := range show.Only(pool.Devices, func(d parse.ZPoolDevice) bool { return d.Leaf && d.Class != "spares" }) {
 				members[pool.Name] = append(members[pool.Name], d.Name)
 			}
@@ -182,7 +184,7 @@ func (l diskLayout) identify(device string) (disks []model.DiskFacts, isKnown bo
 		return nil, true
 	}
 	if !scsiDevice.MatchString(name) {
-		serials, _ := collect.Hear(l.s, l.entry, "disk-serials", parse.DiskSerials) // an older recording lacks it
+		serials, _ := session.Hear(l.s, l.entry, "disk-serials", parse.DiskSerials) // an older recording lacks it
 		serial := parse.SerialOfLink(serials, name)
 		matching := show.Only(serials, func(d parse.DiskSerial) bool { return d.Serial == serial })
 		if len(matching) != 1 { // some enclosures give all their disks one number

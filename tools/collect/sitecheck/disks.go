@@ -7,12 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -53,8 +55,8 @@ func (p *Plan) hardDisksOf(h *services.Host) []model.DiskFacts {
 		return nil
 	}
 	type key struct{ subject string }
-	used, _ := collect.Once(p.s, key{h.Subject}, func() (used []model.DiskFacts, err error) {
-		layout := diskLayout{Plan: p, node: collect.Site{Cluster: guest.In, Node: guest.Node}}
+	used, _ := session.Once(p.s, key{h.Subject}, func() (used []model.DiskFacts, err error) {
+		layout := diskLayout{Plan: p, node: inventory.Site{Cluster: guest.In, Node: guest.Node}}
 		if layout.entry, err = guest.In.At(guest.Node); err != nil {
 			return nil, err // so its disks were not listed either
 		}
@@ -87,10 +89,10 @@ func systemStorage(disks []parse.GuestDisk) string {
 	return show.If(len(storages) == 1, cmp.Or(storages...))
 }
 
-func (p *Plan) hardDisks(node collect.Site) []model.DiskFacts {
-	type key struct{ collect.Site }
-	disks, _ := collect.Once(p.s, key{node}, func() ([]model.DiskFacts, error) {
-		view := collect.ReadStorages(p.s, p.inv, node.Cluster, node.Wants, model.ComponentDisk)
+func (p *Plan) hardDisks(node inventory.Site) []model.DiskFacts {
+	type key struct{ inventory.Site }
+	disks, _ := session.Once(p.s, key{node}, func() ([]model.DiskFacts, error) {
+		view := storages.Read(p.s, p.inv, node.Cluster, node.Wants, model.ComponentDisk)
 		return show.Only(view.Sites[node.Node].Disks, func(d model.DiskFacts) bool { return d.SMART != nil && (d.SMART.Spins || d.MaySleep()) }), nil
 	})
 	return disks

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -20,7 +20,7 @@ const (
 func (p *Plan) isExcluded(e *uptime.Endpoint) bool {
 	u, alias := e.Upstream, e.Request
 	alias.Name, alias.Address = strings.TrimSuffix(u.Host, "."), netip.AddrPortFrom(u.Address(), u.Port)
-	return collect.IsProbeExcluded(p.s, p.inv, e.Request) || u.Host != "" && collect.IsProbeExcluded(p.s, p.inv, alias)
+	return probes.IsExcluded(p.s, p.inv, e.Request) || u.Host != "" && probes.IsExcluded(p.s, p.inv, alias)
 }
 
 // excludes reports whether the profile keeps every probe from a site, after [Plan.Restrain].

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
 	"pvelens/tools/show"
@@ -26,7 +26,7 @@ func (p *Plan) healthPathOf(site *uptime.Site, e *uptime.Endpoint) uptime.Health
 		return uptime.HealthPath{Path: show.If(isMeant, path), ByOwner: true, ReplacesRoot: true}
 	}
 	for _, reached := range slices.Backward(p.reachedThrough(site, e)) {
-		if path, replacesRoot := collect.HealthPath(reached.Service.IsOneOf); path != "" {
+		if path, replacesRoot := probes.HealthPath(reached.Service.IsOneOf); path != "" {
 			return uptime.HealthPath{Path: path, ReplacesRoot: replacesRoot}
 		}
 	}
@@ -119,7 +119,7 @@ func (p *Plan) AsWatched(site *uptime.Site) *uptime.Site {
 	p.disksBusySince = p.known.DisksBusySince
 	for _, e := range site.Endpoints() {
 		e.Past = p.known.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
-		e.IsCautious = e.Skip == "" && collect.NeedsCaution(p.s, e.Request.Address.Addr())
+		e.IsCautious = e.Skip == "" && probes.NeedsCaution(p.s, e.Request.Address.Addr())
 	}
 	return new(p.patternOf(site))
 }

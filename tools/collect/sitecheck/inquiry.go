@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -17,7 +17,7 @@ const mostFollowUps = 5
 
 // Inquire is [Plan.Ask] for somebody who has seen a site fail. It also requests / beside a health path, and
 // repeats a request until each upstream of a proxy may have had its turn. It returns all that was sent.
-func (p *Plan) Inquire(s *collect.Session, chosen []*uptime.Site) uptime.Exchanges {
+func (p *Plan) Inquire(s *session.Session, chosen []*uptime.Site) uptime.Exchanges {
 	var in inquiry
 	p.inRound(s, chosen, Diagnosis, func(r round, chosen []*uptime.Site) bool {
 		in.round = r

@@ -13,9 +13,10 @@ import (
 	"syscall"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 )
 
 const (
@@ -65,9 +66,9 @@ var errDamaged = errors.New("it is damaged")
 func memoryDir(historyDir string) string { return filepath.Join(historyDir, "probes") }
 
 // storedMemory is not ok if probing is off, or its state cannot be read.
-func storedMemory(s *collect.Session) (m *memory, ok bool) {
+func storedMemory(s *session.Session) (m *memory, ok bool) {
 	m = newMemory()
-	return m, collect.AreProbesOn(s) && s.History != "" && m.load(s.History) == nil
+	return m, probes.AreOn(s) && s.History != "" && m.load(s.History) == nil
 }
 
 func newMemory() *memory {

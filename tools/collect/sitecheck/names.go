@@ -5,10 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -70,7 +71,7 @@ func (p *Plan) resolve(name string) []netip.Addr {
 		return nil
 	}
 	type key struct{ name string }
-	found, _ := collect.Once(p.s, key{name}, func() ([]netip.Addr, error) { return collect.LookUp(p.s, name).Addresses, nil })
+	found, _ := session.Once(p.s, key{name}, func() ([]netip.Addr, error) { return probes.LookUp(p.s, name).Addresses, nil })
 	return found
 }
 

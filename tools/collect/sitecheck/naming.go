@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -17,7 +18,7 @@ import (
 // else in the profile, and keeps it while it fits, since an outage can destroy what it was taken from.
 
 // Named returns the site that a typed name means, or nil.
-func Named(s *collect.Session, inv *collect.Inventory, hosts []services.Host, text string) *uptime.Site {
+func Named(s *session.Session, inv *inventory.Inventory, hosts []services.Host, text string) *uptime.Site {
 	p := New(s, inv, hosts)
 	if product := (services.Service{Name: backupProgram}).Product(); strings.HasPrefix(uptime.FoldName(text), uptime.FoldName(product)) {
 		p.AddBackupServers() // which waits for them
@@ -137,5 +138,5 @@ func applicationOf(e *uptime.Endpoint) string {
 // address or a link.
 func plainName(name string) string {
 	name, _, _ = strings.Cut(name, ".")
-	return show.If(show.ID(name) == name && !show.Altered(name) && !collect.Digits(name) && !strings.ContainsAny(name, ":/"), name)
+	return show.If(show.ID(name) == name && !show.Altered(name) && !session.Digits(name) && !strings.ContainsAny(name, ":/"), name)
 }

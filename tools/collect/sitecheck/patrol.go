@@ -5,11 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,7 +23,7 @@ type Patrol struct {
 	posts      []*post
 	hasAdopted bool
 	read       []probe.Request // those of the sites whose machines the last scan could read
-	clearance  collect.Clearance
+	clearance  probes.Clearance
 	memory     sharedMemory
 }
 
@@ -76,7 +78,7 @@ func (p *Patrol) Adopt(plan *Plan) (sightings []sitealert.Sighting) {
 func (p *Plan) IsPartial() bool { return p == nil || p.wasUnsaved }
 
 // Renew verifies the addresses again. It must not run beside [Patrol.Adopt].
-func (p *Patrol) Renew(s *collect.Session, inv *collect.Inventory) {
+func (p *Patrol) Renew(s *session.Session, inv *inventory.Inventory) {
 	clearance := p.clearance.Renew(s, inv, p.read) // which may wait for a node
 	defer p.lock()()
 	p.clearance = clearance
@@ -88,21 +90,21 @@ func requestsOf(site *uptime.Site) []probe.Request {
 }
 
 // Round probes every site once, except those with some URLs.
-func (p *Patrol) Round(s *collect.Session, except []string) []sitealert.Sighting {
+func (p *Patrol) Round(s *session.Session, except []string) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return !slices.Contains(except, at.scanned.URL) })
 }
 
 // Confirm probes the sites with some URLs.
-func (p *Patrol) Confirm(s *collect.Session, urls []string) []sitealert.Sighting {
+func (p *Patrol) Confirm(s *session.Session, urls []string) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return slices.Contains(urls, at.scanned.URL) })
 }
 
 // CatchUp probes the sites that are [sitealert.Waiting].
-func (p *Patrol) CatchUp(s *collect.Session) []sitealert.Sighting {
+func (p *Patrol) CatchUp(s *session.Session) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return at.isWaiting })
 }
 
-func (p *Patrol) ask(s *collect.Session, isChosen func(*post) bool) (sightings []sitealert.Sighting) {
+func (p *Patrol) ask(s *session.Session, isChosen func(*post) bool) (sightings []sitealert.Sighting) {
 	defer p.lock()()
 	posts := show.Only(p.posts, isChosen)
 	if len(posts) == 0 {
@@ -161,7 +163,7 @@ func (r round) askPosts(posts []*post, sites []*uptime.Site) {
 }
 
 // Save stores what the patrol has learned, so that a scan knows when a failure began.
-func (p *Patrol) Save(s *collect.Session) {
+func (p *Patrol) Save(s *session.Session) {
 	defer p.lock()()
 	p.memory.flush(s)
 }

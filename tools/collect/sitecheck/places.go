@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
@@ -69,5 +69,5 @@ func (p *Plan) isDeleted(subject string) bool {
 		return false
 	}
 	thing := model.ThingOf(p.placeOf(subject))
-	return thing.Kind == "host" || slices.ContainsFunc(p.inv.Clusters, func(c *collect.Cluster) bool { return c.Name == thing.Cluster })
+	return thing.Kind == "host" || slices.ContainsFunc(p.inv.Clusters, func(c *inventory.Cluster) bool { return c.Name == thing.Cluster })
 }

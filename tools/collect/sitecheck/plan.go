@@ -12,9 +12,10 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/overtime"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
@@ -23,6 +24,7 @@ import (
 	"pvelens/tools/parse/probe"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -38,8 +40,8 @@ type Plan struct {
 	// LostRecords is set if [Plan.Ask] found all records of what used to work damaged.
 	LostRecords bool
 
-	s                 *collect.Session
-	inv               *collect.Inventory
+	s                 *session.Session
+	inv               *inventory.Inventory
 	all               []services.Host
 	hosts, remembered map[string]*services.Host // by subject
 	byURL             map[string]*uptime.Site
@@ -68,7 +70,7 @@ type Plan struct {
 const MostSites = 500
 
 // New reads the routes of the hosts, which should be all of the profile's. inv may be nil.
-func New(s *collect.Session, inv *collect.Inventory, hosts []services.Host) *Plan {
+func New(s *session.Session, inv *inventory.Inventory, hosts []services.Host) *Plan {
 	s = s.ForCheck().Isolated()
 	reading := s.Isolated()
 	reading.Ctx, s.Ctx = overtime.ForRoutes(s), overtime.ForProbes(s)
@@ -392,7 +394,7 @@ func (p *Plan) addressOf(h *services.Host, port services.Port) netip.Addr {
 		own = earlier.Addresses
 	}
 	if h.Kind == services.DockerHost && h.State == services.Running {
-		own = slices.Concat(collect.FindProbeAddresses(p.s, p.inv, h.Subject), own)
+		own = slices.Concat(probes.FindAddresses(p.s, p.inv, h.Subject), own)
 	}
 	bound := show.Only(own, func(a netip.Addr) bool {
 		return port.Number == 0 || slices.ContainsFunc(port.Addresses, func(b netip.Addr) bool { return b == a || b.IsUnspecified() && (b.Is6() || a.Is4()) })

@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 )
 
 func TestTwoProxiesOfAMachineAreKeptApart(t *testing.T) {
@@ -23,7 +23,7 @@ func TestTwoProxiesOfAMachineAreKeptApart(t *testing.T) {
 			{Unit: "outer", Container: &model.Container{}, Ports: []services.Port{{Protocol: procfs.TCP, Number: 80}}},
 		},
 	}
-	s := &collect.Session{Fleet: &collect.Fleet{Backend: &collect.Backend{Profile: &profiles.Profile{}}}}
+	s := &session.Session{Fleet: &session.Fleet{Backend: &session.Backend{Profile: &profiles.Profile{}}}}
 	p := Plan{s: s, byURL: map[string]*uptime.Site{}, known: newMemory(), found: map[*uptime.Site]knownSite{}}
 	if p.addRoute(h, h.Routes[0]); !p.Sites[0].Front.Closed || p.Sites[0].Front.Skip == "" {
 		t.Error("the inner proxy is asked at the port of the outer one")

@@ -8,11 +8,12 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -29,11 +30,11 @@ func (p *Plan) ProposeDevices() []Proposal {
 	c := proposer{Plan: p}
 	graph := deps.Collect(p.s, p.inv, p.all)
 	resolvers := graph.Resolvers()
-	for _, cluster := range cmp.Or(p.inv, &collect.Inventory{}).Clusters {
+	for _, cluster := range cmp.Or(p.inv, &inventory.Inventory{}).Clusters {
 		for _, node := range cluster.Nodes() {
 			if e, err := cluster.At(node); err == nil {
 				c.addGateways(e)
-				logs, _ := collect.Hear(p.s, e, "node-logs", parse.ParseNodeLogs) // without it, there are fewer
+				logs, _ := session.Hear(p.s, e, "node-logs", parse.ParseNodeLogs) // without it, there are fewer
 				resolvers = slices.Concat(logs.Nameservers, resolvers)
 			}
 		}
@@ -66,8 +67,8 @@ type proposer struct {
 	found []Proposal
 }
 
-func (c *proposer) addGateways(node *collect.Entry) {
-	table, _ := collect.Hear(c.s, node, "routes", parse.Routes) // without it, there are fewer
+func (c *proposer) addGateways(node *session.Entry) {
+	table, _ := session.Hear(c.s, node, "routes", parse.Routes) // without it, there are fewer
 	for _, r := range show.Only(table, func(r parse.Route) bool { return !r.Dst.IsValid() }) {
 		for _, gateway := range r.Gateways {
 			// That it has a web interface is a guess, which any entry of the owner's replaces.

@@ -6,18 +6,19 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/history/sitealert"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Recall gives the patrol the sites that are known without SSH, until a scan replaces them. The listed
 // devices are asked, because they need no verified address. The other watched sites are [sitealert.Unwatched].
 // It returns all sites of the patrol.
-func (p *Patrol) Recall(s *collect.Session) []sitealert.Sighting {
+func (p *Patrol) Recall(s *session.Session) []sitealert.Sighting {
 	defer p.lock()()
-	if !collect.AreProbesOn(s) {
+	if !probes.AreOn(s) {
 		return nil
 	}
 	plan := &Plan{s: s, known: knownMemory(s), byURL: map[string]*uptime.Site{}, found: map[*uptime.Site]knownSite{}}

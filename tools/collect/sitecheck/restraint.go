@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -24,7 +26,7 @@ type restraint struct{ skip, limit string }
 // Restrain decides what each endpoint of the sites may be sent. It connects to none of them.
 func (p *Plan) Restrain(chosen []*uptime.Site) {
 	shielded := p.behindExcludedSites()
-	collect.Parallel(chosen, func(_ int, site *uptime.Site) {
+	concurrent.Parallel(chosen, func(_ int, site *uptime.Site) {
 		// A watched site is asked although its container is off, because its proxy may know better.
 		isOff := site.Rests((*uptime.Endpoint).GuestIsOff) || !site.Watched && site.Rests((*uptime.Endpoint).IsOff)
 		for _, e := range site.Endpoints() {
@@ -56,7 +58,7 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 			if e.Skip != "" {
 				continue
 			}
-			if err := collect.CheckProbe(p.s, p.inv, e.Request); err != nil {
+			if err := probes.Check(p.s, p.inv, e.Request); err != nil {
 				e.Skip = show.CleanError(err.Error())
 			}
 		}
@@ -104,7 +106,7 @@ func (p *Plan) harmTo(e *uptime.Endpoint) string {
 // hasSablier reports whether a machine starts containers on demand. Which ones is not read.
 func (p *Plan) hasSablier(h *services.Host) bool {
 	type key struct{ *services.Host }
-	has, _ := collect.Once(p.s, key{h}, func() (bool, error) {
+	has, _ := session.Once(p.s, key{h}, func() (bool, error) {
 		return slices.ContainsFunc(h.Services, func(s services.Service) bool { return s.IsOneOf("sablier") }), nil
 	})
 	return has

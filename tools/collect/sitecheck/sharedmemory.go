@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/overtime"
 	"pvelens/tools/history"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 )
 
 // A sharedMemory is the memory of a patrol. It is read again only after another call has stored it, and
@@ -23,7 +23,7 @@ type sharedMemory struct {
 }
 
 // use calls change while no other process probes.
-func (c *sharedMemory) use(s *collect.Session, change func(*memory)) {
+func (c *sharedMemory) use(s *session.Session, change func(*memory)) {
 	defer c.lock(s)()
 	refusals, others, records := maps.Clone(c.Refusals), len(c.OtherDevices), map[string]standing{}
 	for address, times := range refusals {
@@ -66,7 +66,7 @@ func standingOf(r uptime.Record) standing {
 }
 
 // flush stores what has not been stored yet.
-func (c *sharedMemory) flush(s *collect.Session) {
+func (c *sharedMemory) flush(s *session.Session) {
 	if !c.hasGrown {
 		return
 	}
@@ -77,7 +77,7 @@ func (c *sharedMemory) flush(s *collect.Session) {
 }
 
 // lock also brings the memory up to date. Scans report a directory or a file that cannot be used.
-func (c *sharedMemory) lock(s *collect.Session) (unlock func()) {
+func (c *sharedMemory) lock(s *session.Session) (unlock func()) {
 	if c.memory == nil {
 		c.memory = newMemory()
 	}
@@ -101,7 +101,7 @@ func (c *sharedMemory) lock(s *collect.Session) (unlock func()) {
 }
 
 // store leaves a file alone that this version could not read.
-func (c *sharedMemory) store(s *collect.Session) {
+func (c *sharedMemory) store(s *session.Session) {
 	if s.History != "" && isSameVersion(statMemory(s.History), c.stored) && c.save(s.History) == nil {
 		c.stored, c.hasGrown, c.isOverdue = statMemory(s.History), false, false
 	}

@@ -3,9 +3,9 @@ package sitecheck
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -44,9 +44,9 @@ func (w workingScan) equal(other workingScan) bool {
 }
 
 // StandingFor returns the findings with which a site has worked.
-func StandingFor(s *collect.Session, site *uptime.Site) StandingFindings {
+func StandingFor(s *session.Session, site *uptime.Site) StandingFindings {
 	type key struct{}
-	scans, _ := collect.Once(s, key{}, func() ([]workingScan, error) { return knownMemory(s).WorkedWith, nil })
+	scans, _ := session.Once(s, key{}, func() ([]workingScan, error) { return knownMemory(s).WorkedWith, nil })
 	for _, scan := range scans {
 		if slices.Contains(scan.URLs, site.URL()) {
 			return scan.Findings

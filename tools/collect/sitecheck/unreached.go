@@ -6,14 +6,15 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // mayBeUnreached reports whether an address may be that of a node which was not reached, or of one of its guests.
 func (c *proposer) mayBeUnreached(address netip.Addr) bool {
-	inv := cmp.Or(c.inv, &collect.Inventory{})
+	inv := cmp.Or(c.inv, &inventory.Inventory{})
 	for _, cluster := range inv.Clusters {
 		isUnreached := func(node string) bool {
 			_, err := cluster.At(node)
@@ -33,7 +34,7 @@ func (c *proposer) mayBeUnreached(address netip.Addr) bool {
 
 // mayHold rules out an address that is not configured by the MAC that answers for it, or else by the
 // guest having fixed addresses only.
-func (c *proposer) mayHold(guest *collect.Place, address netip.Addr) bool {
+func (c *proposer) mayHold(guest *inventory.Place, address netip.Addr) bool {
 	if guest.Config == nil {
 		return true
 	}
@@ -50,13 +51,13 @@ func (c *proposer) mayHold(guest *collect.Place, address netip.Addr) bool {
 }
 
 // macAt returns what the first node that knows an address has in its neighbour table, or "".
-func (c *proposer) macAt(cluster *collect.Cluster, address netip.Addr) string {
+func (c *proposer) macAt(cluster *inventory.Cluster, address netip.Addr) string {
 	for _, node := range cluster.Nodes() {
 		e, err := cluster.At(node)
 		if err != nil {
 			continue
 		}
-		table, _ := collect.Hear(c.s, e, "neighbours", parse.Neighbours) // without it, there are fewer proposals
+		table, _ := session.Hear(c.s, e, "neighbours", parse.Neighbours) // without it, there are fewer proposals
 		if n := model.Find(table, func(n parse.Neighbour) bool { return n.Addr == address && n.MAC != "" }); n != nil {
 			return n.MAC
 		}

@@ -1,9 +1,9 @@
 package sitecheck
 
 import (
-	"pvelens/tools/collect"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 )
 
 // A Visit is what probes have shown of a visitor's way to a site.
@@ -16,7 +16,7 @@ type Visit struct {
 }
 
 // Visits returns, by URL, what earlier probes and those of a plan have seen. plan may be nil. It sends nothing.
-func Visits(s *collect.Session, plan *Plan) map[string]Visit {
+func Visits(s *session.Session, plan *Plan) map[string]Visit {
 	visits := map[string]Visit{}
 	add := func(url string, front uptime.Record, isLocal bool) {
 		if !front.SeenAt.IsZero() {

@@ -7,13 +7,14 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/history"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -51,7 +52,7 @@ type knownSite struct {
 }
 
 // knownMemory is empty for a fixture, and if the stored one cannot be used.
-func knownMemory(s *collect.Session) *memory {
+func knownMemory(s *session.Session) *memory {
 	if s.Source != "" {
 		return newMemory()
 	}
@@ -81,12 +82,12 @@ func (p *Plan) assumeBaseline(m *memory, status int) {
 
 // recoverFromLoss reports damage to the memory. If nothing is left of it, every site of the baseline
 // is taken to have worked, because a false alarm is better than a silent outage.
-func (r round) recoverFromLoss(s *collect.Session) {
+func (r round) recoverFromLoss(s *session.Session) {
 	switch r.loss {
 	case restoredFromSpare:
-		s.Note("", collect.Errorf(show.Config, "%s was missing or damaged, and was restored from %s", memoryFile, spareFile))
+		s.Note("", session.Errorf(show.Config, "%s was missing or damaged, and was restored from %s", memoryFile, spareFile))
 	case allLost:
-		s.Note("", collect.Errorf(show.Config, "%s was damaged, so every known site that fails is reported, even if it never worked", memoryFile))
+		s.Note("", session.Errorf(show.Config, "%s was damaged, so every known site that fails is reported, even if it never worked", memoryFile))
 		r.LostRecords = true
 		r.assumeBaseline(r.memory, http.StatusNotFound) // which expects no more than some response
 	}
@@ -145,7 +146,7 @@ func (r round) isShutDown(site *uptime.Site) bool {
 		if !e.GuestIsOff() || guest == nil {
 			return !wasShutDown || e.Host.State != services.Unknown
 		}
-		work := routine.Find(r.s, r.inv, []*collect.Place{guest}, nil)
+		work := routine.Find(r.s, r.inv, []*inventory.Place{guest}, nil)
 		return work.IsLeftBehind(e.Host.Subject) || !wasShutDown && !work.StoppedByOwner(e.Host.Subject)
 	})
 }

@@ -6,11 +6,14 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,12 +26,12 @@ func isClosed(h *services.Host) bool { return !h.Has(services.PortsPart) || len(
 // A closedGuest cannot be entered, or is a VM that is off and has no configured address.
 type closedGuest struct {
 	*services.Host
-	place *collect.Place
+	place *inventory.Place
 }
 
 // addOutsideAddresses gives closed guests the addresses that their nodes see them at, if an upstream
 // may need that. A guest agent costs a Perl start, and is asked only about what then remains open.
-func addOutsideAddresses(s *collect.Session, inv *collect.Inventory, hosts, remembered []services.Host) {
+func addOutsideAddresses(s *session.Session, inv *inventory.Inventory, hosts, remembered []services.Host) {
 	var closed []closedGuest
 	for i, h := range hosts {
 		p := Guests(s, inv)[h.Subject]
@@ -49,7 +52,7 @@ func addOutsideAddresses(s *collect.Session, inv *collect.Inventory, hosts, reme
 	open := show.Only(show.Each(upstreams, routes.Upstream.Address), func(a netip.Addr) bool { return a.IsGlobalUnicast() && !isHeld(a) })
 	closed = show.Only(closed, func(g closedGuest) bool { return len(open) > 0 || g.lacksAddressFor(upstreams) })
 
-	for i, table := range collect.Each(closed, func(g closedGuest) []parse.Neighbour { return g.neighbours(s) }) {
+	for i, table := range concurrent.Each(closed, func(g closedGuest) []parse.Neighbour { return g.neighbours(s) }) {
 		closed[i].add(show.Only(closed[i].addressesIn(table), func(a netip.Addr) bool { return !isHeld(a) }))
 		open = slices.DeleteFunc(open, func(a netip.Addr) bool {
 			return slices.ContainsFunc(table, func(n parse.Neighbour) bool { return n.Addr == a && n.Answered() })
@@ -60,13 +63,13 @@ func addOutsideAddresses(s *collect.Session, inv *collect.Inventory, hosts, reme
 		isLinked := slices.ContainsFunc(upstreams, func(u routes.Upstream) bool { return slices.Contains(g.Addresses, u.Address()) })
 		return g.Kind == services.VM && g.State == services.Running && (len(open) > 0 && !isLinked || g.lacksAddressFor(upstreams))
 	})
-	for i, claimed := range collect.Each(closed, func(g closedGuest) []netip.Addr { return g.claimedAddresses(s) }) {
+	for i, claimed := range concurrent.Each(closed, func(g closedGuest) []netip.Addr { return g.claimedAddresses(s) }) {
 		closed[i].add(show.Only(claimed, func(a netip.Addr) bool { return !isHeld(a) }))
 	}
 }
 
 // outsideUpstreams returns the upstreams that may be on another machine than their proxy.
-func outsideUpstreams(s *collect.Session, hosts, remembered []services.Host) (upstreams []routes.Upstream) {
+func outsideUpstreams(s *session.Session, hosts, remembered []services.Host) (upstreams []routes.Upstream) {
 	all := Listed(s, nil)
 	earlier := model.Index(remembered, func(h *services.Host) string { return h.Subject })
 	for _, h := range hosts {
@@ -96,12 +99,12 @@ func (g closedGuest) add(addresses []netip.Addr) {
 }
 
 // neighbours returns the table of the guest's node, which is empty if it cannot be read.
-func (g closedGuest) neighbours(s *collect.Session) []parse.Neighbour {
+func (g closedGuest) neighbours(s *session.Session) []parse.Neighbour {
 	e, err := g.place.In.At(g.Node)
 	if err != nil {
 		return nil
 	}
-	table, _ := collect.Hear(s, e, "neighbours", parse.Neighbours)
+	table, _ := session.Hear(s, e, "neighbours", parse.Neighbours)
 	return table
 }
 
@@ -116,10 +119,10 @@ func (g closedGuest) addressesIn(table []parse.Neighbour) []netip.Addr {
 }
 
 // claimedAddresses returns none if the guest agent does not answer.
-func (g closedGuest) claimedAddresses(s *collect.Session) []netip.Addr {
+func (g closedGuest) claimedAddresses(s *session.Session) []netip.Addr {
 	type key struct{ subject string }
-	claimed, _ := collect.Once(s, key{g.Subject}, func() (claimed []netip.Addr, err error) {
-		interfaces, err := collect.ReadInterfaces(s, g.place)
+	claimed, _ := session.Once(s, key{g.Subject}, func() (claimed []netip.Addr, err error) {
+		interfaces, err := networks.ReadInterfaces(s, g.place)
 		for _, i := range show.Only(interfaces, func(i parse.GuestInterface) bool { return !i.Virtual }) {
 			claimed = append(claimed, show.Each(i.Addresses, netip.Prefix.Addr)...)
 		}

@@ -8,11 +8,15 @@ import (
 	"regexp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/proxyfiles"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -71,7 +75,7 @@ func rootOf(h services.Host, s services.Service) procfs.PID {
 }
 
 // Survey is [Read] for each host, followed by [Link]. inv may be nil.
-func Survey(s *collect.Session, inv *collect.Inventory, hosts, remembered []services.Host) []services.Host {
+func Survey(s *session.Session, inv *inventory.Inventory, hosts, remembered []services.Host) []services.Host {
 	quiet := s.Isolated()
 	hosts = slices.Clone(hosts)
 	var proxies []*services.Host
@@ -80,18 +84,18 @@ func Survey(s *collect.Session, inv *collect.Inventory, hosts, remembered []serv
 			proxies = append(proxies, &hosts[i])
 		}
 	}
-	collect.Parallel(proxies, func(_ int, h *services.Host) { *h, _ = Read(quiet, Guests(s, inv)[h.Subject], *h) }) // Unread has the error
+	concurrent.Parallel(proxies, func(_ int, h *services.Host) { *h, _ = Read(quiet, Guests(s, inv)[h.Subject], *h) }) // Unread has the error
 	addOutsideAddresses(quiet, inv, hosts, remembered)
 	return withListed(s, Link(hosts, remembered, s.Profile.ProbeDomains))
 }
 
-type guestsKey struct{ inv *collect.Inventory }
+type guestsKey struct{ inv *inventory.Inventory }
 
 // Guests indexes the guests of an inventory, which may be nil, by subject.
-func Guests(s *collect.Session, inv *collect.Inventory) map[string]*collect.Place {
-	guests, _ := collect.Once(s, guestsKey{inv}, func() (map[string]*collect.Place, error) {
-		guests := map[string]*collect.Place{}
-		for _, c := range cmp.Or(inv, &collect.Inventory{}).Clusters {
+func Guests(s *session.Session, inv *inventory.Inventory) map[string]*inventory.Place {
+	guests, _ := session.Once(s, guestsKey{inv}, func() (map[string]*inventory.Place, error) {
+		guests := map[string]*inventory.Place{}
+		for _, c := range cmp.Or(inv, &inventory.Inventory{}).Clusters {
 			for _, p := range inv.Places(c) {
 				guests[p.Subject()] = p
 			}
@@ -103,7 +107,7 @@ func Guests(s *collect.Session, inv *collect.Inventory) map[string]*collect.Plac
 
 // Read returns the host with its routes. guest is nil for a Docker host. The error, which is not
 // recorded in the session, says why a proxy other than a tunnel was not read.
-func Read(s *collect.Session, guest *collect.Place, h services.Host) (services.Host, error) {
+func Read(s *session.Session, guest *inventory.Place, h services.Host) (services.Host, error) {
 	h, err := readProxies(s, guest, h)
 	if slices.ContainsFunc(h.Services, mayBeTunnel) {
 		h, _ = ReadTunnels(s.Isolated(), guest, h) // Unread has the error
@@ -111,7 +115,7 @@ func Read(s *collect.Session, guest *collect.Place, h services.Host) (services.H
 	return h, err
 }
 
-func readProxies(s *collect.Session, guest *collect.Place, h services.Host) (services.Host, error) {
+func readProxies(s *session.Session, guest *inventory.Place, h services.Host) (services.Host, error) {
 	h.Routes, h.Proxies = nil, nil
 	proxies := show.Only(h.Services, isProxy)
 	if len(proxies) == 0 {
@@ -123,8 +127,8 @@ func readProxies(s *collect.Session, guest *collect.Place, h services.Host) (ser
 	}
 	roots, err := readRoots(s, guest, h, proxies)
 	if err != nil {
-		if collect.CauseOf(err) != show.CauseNotRecorded {
-			markUnread(&h, services.RoutesPart, "could not check its sites: "+collect.AsError(err).Message)
+		if session.CauseOf(err) != show.CauseNotRecorded {
+			markUnread(&h, services.RoutesPart, "could not check its sites: "+session.AsError(err).Message)
 		}
 		return h, err
 	}
@@ -135,13 +139,13 @@ func readProxies(s *collect.Session, guest *collect.Place, h services.Host) (ser
 		if tableErr != nil {
 			reason := "could not check the sites of " + show.ID(proxy.Name) + ": " + tableErr.Error()
 			markUnread(&h, services.RoutesPart, reason)
-			err = collect.NotInspectable(h.Subject, reason)
+			err = session.NotInspectable(h.Subject, reason)
 			continue
 		}
 		if table.Partial {
 			reason := show.ID(proxy.Name) + " may have more sites: some rules or files were not understood"
 			if markUnread(&h, services.RoutesPart, reason); !slices.ContainsFunc(table.Routes, routes.Route.IsNamed) {
-				err = collect.NotInspectable(h.Subject, reason)
+				err = session.NotInspectable(h.Subject, reason)
 			}
 		}
 		for i, r := range table.Routes {
@@ -164,9 +168,9 @@ func markUnread(h *services.Host, part services.Part, reason string) {
 	h.Unread = unread
 }
 
-func readRoots(s *collect.Session, guest *collect.Place, h services.Host, proxies []services.Service) (map[procfs.PID]routes.Root, error) {
+func readRoots(s *session.Session, guest *inventory.Place, h services.Host, proxies []services.Service) (map[procfs.PID]routes.Root, error) {
 	if len(proxies) > mostProxies {
-		return nil, collect.NotInspectable(h.Subject, "it runs too many web servers")
+		return nil, session.NotInspectable(h.Subject, "it runs too many web servers")
 	}
 	wanted := map[procfs.PID][]routes.Filter{}
 	for _, proxy := range proxies {
@@ -180,12 +184,12 @@ func readRoots(s *collect.Session, guest *collect.Place, h services.Host, proxie
 	if err != nil {
 		return nil, err
 	}
-	return collect.ReadProxyFiles(s, e, guest, wanted)
+	return proxyfiles.Read(s, e, guest, wanted)
 }
 
 // entryOf returns the node of a guest and that guest, or a Docker host and nil.
-func entryOf(s *collect.Session, guest *collect.Place, h services.Host) (*collect.Entry, *collect.Place, error) {
-	if e := collect.FindFallbackHost(s, guest); e != nil {
+func entryOf(s *session.Session, guest *inventory.Place, h services.Host) (*session.Entry, *inventory.Place, error) {
+	if e := docker.FindFallbackHost(s, guest); e != nil {
 		return e, nil, nil
 	}
 	if guest != nil {
@@ -197,5 +201,5 @@ func entryOf(s *collect.Session, guest *collect.Place, h services.Host) (*collec
 			return e, nil, nil
 		}
 	}
-	return nil, nil, collect.Errorf(show.NotFound, "%s was not found", h.Who)
+	return nil, nil, session.Errorf(show.NotFound, "%s was not found", h.Who)
 }

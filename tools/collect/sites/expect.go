@@ -4,30 +4,31 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/overtime"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
-// ExpectAll declares that the call will [Read] every machine; see [collect.WhenListed]. s must have the
+// ExpectAll declares that the call will [Read] every machine; see [docker.WhenListed]. s must have the
 // call's own deadline.
-func ExpectAll(s *collect.Session) (wait func()) {
+func ExpectAll(s *session.Session) (wait func()) {
 	reading := s.Isolated()
 	reading.Ctx = overtime.ForRoutes(s)
 	return survey.WhenVMListed(reading, survey.AnyVM, readIfSettled)
 }
 
 // ExpectIn declares that the call will [Read] one machine.
-func ExpectIn(s *collect.Session, subject string) (wait func()) {
-	return survey.WhenVMListed(s, func(vm *collect.Place) bool { return vm.Subject() == subject }, readIfSettled)
+func ExpectIn(s *session.Session, subject string) (wait func()) {
+	return survey.WhenVMListed(s, func(vm *inventory.Place) bool { return vm.Subject() == subject }, readIfSettled)
 }
 
 // readIfSettled leaves the proxies to [Read] if their details may change the choice, which would cost a
 // second Perl start.
-func readIfSettled(s *collect.Session, vm *collect.Place, h services.Host) {
+func readIfSettled(s *session.Session, vm *inventory.Place, h services.Host) {
 	if !slices.ContainsFunc(h.Services, needsDetails) {
 		ReadAhead(s, vm, h)
 	}
@@ -46,7 +47,7 @@ func needsDetails(s services.Service) bool {
 }
 
 // ReadAhead sends the commands with which [Read] reads the proxies. It needs no details of containers.
-func ReadAhead(s *collect.Session, guest *collect.Place, h services.Host) {
+func ReadAhead(s *session.Session, guest *inventory.Place, h services.Host) {
 	if proxies := show.Only(h.Services, isProxy); len(proxies) > 0 {
 		_, _ = readRoots(s, guest, h, proxies) // Read reports a failure
 	}

@@ -7,15 +7,15 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Listed returns the sites of the profile as routes without a proxy. Each has one upstream, which
 // is linked if it names exactly one of the hosts.
-func Listed(s *collect.Session, hosts []services.Host) []routes.Route {
+func Listed(s *session.Session, hosts []services.Host) []routes.Route {
 	parse := func(url string) routes.Site {
 		site, _ := routes.ParseSite(url) // the profile was checked
 		site.Port = cmp.Or(site.Port, site.Scheme.Port())
@@ -42,7 +42,7 @@ func Listed(s *collect.Session, hosts []services.Host) []routes.Route {
 }
 
 // FindListed returns the site of the profile that a URL or host name means.
-func FindListed(s *collect.Session, text string) (routes.Route, bool) {
+func FindListed(s *session.Session, text string) (routes.Route, bool) {
 	if request, ok := routes.ParseSite(text); ok {
 		if found := routes.Match(Listed(s, nil), request); len(found) > 0 {
 			return found[0], true
@@ -52,7 +52,7 @@ func FindListed(s *collect.Session, text string) (routes.Route, bool) {
 }
 
 // withListed adds the sites of the profile to those of linked hosts.
-func withListed(s *collect.Session, hosts []services.Host) []services.Host {
+func withListed(s *session.Session, hosts []services.Host) []services.Host {
 	l := linker{bySubject: map[string]*services.Host{}}
 	for i, h := range hosts {
 		l.bySubject[h.Subject] = &hosts[i]

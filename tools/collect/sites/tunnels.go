@@ -6,14 +6,17 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/rawlogs"
+	"pvelens/tools/collect/tunnelfiles"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/tunnels"
 	"pvelens/tools/parse/cloudflared"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -34,17 +37,17 @@ type tunnelReading struct {
 
 // ReadTunnels adds the tunnels of a host and their routes, in the place of any that it has. guest is nil
 // for a Docker host. The error, which is not recorded in the session, says why they were not read.
-func ReadTunnels(s *collect.Session, guest *collect.Place, h services.Host) (services.Host, error) {
+func ReadTunnels(s *session.Session, guest *inventory.Place, h services.Host) (services.Host, error) {
 	h.Proxies = show.Only(h.Proxies, func(unit string) bool { return h.Tunnel(unit) == nil })
 	h.Routes, h.Tunnels = show.Only(h.Routes, func(r routes.Route) bool { return !r.Tunnel }), nil
 	if !slices.ContainsFunc(h.Services, mayBeTunnel) {
 		return h, nil
 	}
 	type key struct{ subject string }
-	readings, err := collect.Once(s, key{h.Subject}, func() ([]tunnelReading, error) { return readTunnels(s, guest, h) })
+	readings, err := session.Once(s, key{h.Subject}, func() ([]tunnelReading, error) { return readTunnels(s, guest, h) })
 	if err != nil {
-		if collect.CauseOf(err) != show.CauseNotRecorded {
-			markUnread(&h, services.TunnelsPart, "could not check cloudflared: "+collect.AsError(err).Message)
+		if session.CauseOf(err) != show.CauseNotRecorded {
+			markUnread(&h, services.TunnelsPart, "could not check cloudflared: "+session.AsError(err).Message)
 		}
 		return h, err
 	}
@@ -71,16 +74,16 @@ func ReadTunnels(s *collect.Session, guest *collect.Place, h services.Host) (ser
 
 // A tunnelReader reads the tunnels of one host.
 type tunnelReader struct {
-	s       *collect.Session
-	entry   *collect.Entry
-	guest   *collect.Place
+	s       *session.Session
+	entry   *session.Entry
+	guest   *inventory.Place
 	host    services.Host
 	earlier services.Host
 }
 
-func readTunnels(s *collect.Session, guest *collect.Place, h services.Host) ([]tunnelReading, error) {
+func readTunnels(s *session.Session, guest *inventory.Place, h services.Host) ([]tunnelReading, error) {
 	if h.Kind == services.Node {
-		return nil, collect.NotInspectable(h.Subject, "a tunnel on a node is not read")
+		return nil, session.NotInspectable(h.Subject, "a tunnel on a node is not read")
 	}
 	e, guest, err := entryOf(s, guest, h)
 	if err != nil {
@@ -94,7 +97,7 @@ func readTunnels(s *collect.Session, guest *collect.Place, h services.Host) ([]t
 			roots = append(roots, service.PID)
 		}
 	}
-	search, err := collect.SearchTunnels(s, e, guest, roots, true)
+	search, err := tunnelfiles.Search(s, e, guest, roots, true)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +139,7 @@ func (r tunnelReader) statesOf(looks map[string]tunnels.Look) map[string]service
 	if len(unsure) == 0 || !r.wait() {
 		return states
 	}
-	search, _ := collect.SearchTunnels(r.s.Isolated(), r.entry, r.guest, []procfs.PID{1}, false) // without it, the first look stands
+	search, _ := tunnelfiles.Search(r.s.Isolated(), r.entry, r.guest, []procfs.PID{1}, false) // without it, the first look stands
 	later := r.looksIn(search)
 	for _, unit := range unsure {
 		if next, ok := later[unit]; ok {
@@ -167,7 +170,7 @@ func (r tunnelReader) reading(service services.Service, look tunnels.Look, state
 	t := tunnelReading{Tunnel: look.Before, rules: r.rulesOf(service, look, state, search)}
 	isFromOutput := len(t.rules) == 0 && service.InRootDocker() && cmp.Or(look.Log.RulesAt, look.Log.RegisteredAt, look.Log.EndedAt).IsZero()
 	if isFromOutput { // its log driver may keep no JSON file
-		log, _ := collect.ReadLog(r.s.Isolated(), r.entry, r.guest, collect.DockerLog, service.Container.ID) // its rules are otherwise unknown
+		log, _ := rawlogs.Read(r.s.Isolated(), r.entry, r.guest, rawlogs.DockerLog, service.Container.ID) // its rules are otherwise unknown
 		t.rules = cloudflared.RulesInOutput(slices.Concat(log.Stdout, log.Stderr), look.StartedAt.Truncate(time.Second))
 	}
 	t.Unit, t.Name, t.State, t.Sockets, t.SeenAt = service.Unit, service.Name, state, look.Sockets(), look.At.UTC().Truncate(time.Second)
@@ -175,7 +178,7 @@ func (r tunnelReader) reading(service services.Service, look tunnels.Look, state
 	if state == services.TunnelConnected {
 		t.DownSince = time.Time{}
 	}
-	if t.needsLog = collect.CheckLogAccess(r.s, r.entry, r.guest) != nil; len(t.rules) > 0 {
+	if t.needsLog = rawlogs.CheckAccess(r.s, r.entry, r.guest) != nil; len(t.rules) > 0 {
 		others := show.Only(t.rules, func(rule routes.IngressRule) bool { return !rule.IsHTTP() && routes.IsHostName(rule.Host) })
 		t.Others = show.Each(others[:min(len(others), mostProxies)], func(rule routes.IngressRule) string { return strings.ToLower(rule.Host) })
 	}
@@ -191,11 +194,11 @@ func (r tunnelReader) rulesOf(service services.Service, look tunnels.Look, state
 	root := show.Either(service.Container == nil, 1, service.PID)
 	if service.Container != nil && r.host.Kind == services.LXC && !look.HasToken {
 		root = look.PID
-		search, _ = collect.SearchTunnels(r.s.Isolated(), r.entry, r.guest, []procfs.PID{root}, false) // its rules are otherwise unknown
+		search, _ = tunnelfiles.Search(r.s.Isolated(), r.entry, r.guest, []procfs.PID{root}, false) // its rules are otherwise unknown
 	}
 	switch rules := search.FileRules(look.Connector, root); {
 	case r.guest != nil && slices.ContainsFunc(rules, dependsOnName):
-		origins, _ := collect.ReadTunnelOrigins(r.s.Isolated(), r.entry, r.guest, root) // their settings are otherwise unknown
+		origins, _ := tunnelfiles.ReadOrigins(r.s.Isolated(), r.entry, r.guest, root) // their settings are otherwise unknown
 		return origins.WithOrigins(rules, look.Connector, root)
 	case len(rules) > 0 || state == services.TunnelConnected:
 		return rules

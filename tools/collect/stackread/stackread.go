@@ -1,20 +1,24 @@
 // Package stackread lists the Compose stacks of machines, with those that were taken down and with the differences
-// from their files. Declare [collect.EarlySearch] before the machines are asked.
+// from their files. Declare [composefiles.EarlySearch] before the machines are asked.
 package stackread
 
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/containerhistory"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse/stackfiles"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Runtime is a place with its stacks.
 type Runtime struct {
-	*collect.DockerPlace
+	*docker.DockerPlace
 	// Stacks have containers, except the last ones, which were taken down.
 	Stacks []stackstate.Stack
 	// IsSearched is set if the search for files was complete, and the volumes and images were read.
@@ -28,9 +32,9 @@ type Runtime struct {
 	Files stackfiles.Search
 }
 
-// Of takes places from [collect.ReadContainers], and returns them in the same order. It reports no problem.
-func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Patience) []Runtime {
-	return collect.Each(places, func(p *collect.DockerPlace) Runtime {
+// Of takes places from [docker.ReadContainers], and returns them in the same order. It reports no problem.
+func Of(s *session.Session, places []*docker.DockerPlace, patience composefiles.Patience) []Runtime {
+	return concurrent.Each(places, func(p *docker.DockerPlace) Runtime {
 		f := remembered(s, p)
 		for _, other := range places {
 			if other != p && other.Place.Where == p.Place.Where {
@@ -38,8 +42,8 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 			}
 		}
 		var err error
-		if f.Files, err = collect.ReadStackFiles(s, p, patience); f.IsWhole {
-			collect.RememberStackFiles(s, p, f.Checked())
+		if f.Files, err = composefiles.Read(s, p, patience); f.IsWhole {
+			docker.RememberStackFiles(s, p, f.Checked())
 		}
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
 		stacks := f.Stacks()
@@ -47,21 +51,21 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 	})
 }
 
-func remembered(s *collect.Session, p *collect.DockerPlace) stackstate.Facts {
+func remembered(s *session.Session, p *docker.DockerPlace) stackstate.Facts {
 	f := stackstate.Facts{Containers: p.Containers, IsWhole: p.ListsDocker() && p.Place.Status == model.PlaceOK, Now: s.Begun}
 	if f.IsWhole {
-		f.Seen = collect.LoadSeenStacks(s, p)
+		f.Seen = docker.LoadSeenStacks(s, p)
 	}
 	return f
 }
 
 // Search reads the stacks of one machine, which need not have been asked.
-func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
+func Search(s *session.Session, machine *docker.DockerPlace) Runtime {
 	s = s.Isolated()
-	collect.Declare(s, collect.EarlySearch)
+	docker.Declare(s, composefiles.EarlySearch)
 	place := *machine
 	place.Brief = true
-	return Of(s, collect.ReadContainers(s, []*collect.DockerPlace{&place}), collect.WaitBriefly)[0]
+	return Of(s, docker.ReadContainers(s, []*docker.DockerPlace{&place}), composefiles.WaitBriefly)[0]
 }
 
 // LacksFiles reports whether Docker was read, but the search for its files failed or did not finish.
@@ -85,9 +89,9 @@ func (r Runtime) Removed() []stackstate.Stack {
 }
 
 // Remembered is [Runtime.Removed] without a search, so it has only the stacks that calls have seen lately.
-func Remembered(s *collect.Session, machine *collect.DockerPlace) []stackstate.Stack {
-	if !slices.ContainsFunc(collect.LoadSeenContainers(s, machine), func(c collect.SeenContainer) bool { return c.Gone && c.Stack != "" }) {
+func Remembered(s *session.Session, machine *docker.DockerPlace) []stackstate.Stack {
+	if !slices.ContainsFunc(docker.LoadSeenContainers(s, machine), func(c containerhistory.SeenContainer) bool { return c.Gone && c.Stack != "" }) {
 		return nil
 	}
-	return remembered(s, collect.ListRootRuntime(s, machine)).Removed()
+	return remembered(s, docker.ListRootRuntime(s, machine)).Removed()
 }

@@ -3,12 +3,12 @@ package survey
 import (
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 )
 
 // ContainerBoot returns when an LXC guest's oldest process started, whatever state Proxmox reports
 // for the guest. It is zero if no process was found.
-func ContainerBoot(s *collect.Session, e *collect.Entry, vmid int) (booted time.Time) {
+func ContainerBoot(s *session.Session, e *session.Entry, vmid int) (booted time.Time) {
 	for _, p := range readNodeProc(s, e).processes[vmid] {
 		if booted.IsZero() || p.StartedAt.Before(booted) {
 			booted = p.StartedAt

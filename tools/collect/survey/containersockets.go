@@ -3,9 +3,10 @@ package survey
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 )
 
 // A namespaceReader returns at least the network namespaces of the processes that still exist.
@@ -13,9 +14,9 @@ type namespaceReader func([]procfs.PID) (map[procfs.PID]*procfs.Network, error)
 
 // readsNamespacesFrom reads in a view of its own, so that no alert depends on a reply that is
 // empty whenever a container has just ended.
-func (c *collector) readsNamespacesFrom(e *collect.Entry) namespaceReader {
+func (c *collector) readsNamespacesFrom(e *session.Entry) namespaceReader {
 	return func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-		return collect.ReadContainerSockets(c.s.ForCheck().Isolated(), e, pids)
+		return lxc.ReadContainerSockets(c.s.ForCheck().Isolated(), e, pids)
 	}
 }
 
@@ -27,8 +28,8 @@ func (c *collector) readContainerSockets() {
 	}
 	const prefix = "could not check the ports of its containers: "
 	networks, err := c.namespaces(pids)
-	if err != nil && !collect.IsUnrecorded(err) {
-		c.unread(services.ContainerPortsPart, prefix+collect.AsError(err).Message)
+	if err != nil && !session.IsUnrecorded(err) {
+		c.unread(services.ContainerPortsPart, prefix+session.AsError(err).Message)
 	}
 	c.facts.Namespaces = map[procfs.PID]procfs.Network{}
 	sockets := slices.Clone(c.facts.Network.Sockets)

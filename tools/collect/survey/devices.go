@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,7 +21,7 @@ const (
 )
 
 // NodeWithDevices is [Node] with the disks and USB devices. guests are those on the node.
-func NodeWithDevices(s *collect.Session, inv *collect.Inventory, site collect.Site, guests []model.AuditGuest) services.Host {
+func NodeWithDevices(s *session.Session, inv *inventory.Inventory, site inventory.Site, guests []model.AuditGuest) services.Host {
 	e, err := site.Cluster.At(site.Node)
 	if err != nil {
 		return Node(s, inv, site)
@@ -28,10 +30,10 @@ func NodeWithDevices(s *collect.Session, inv *collect.Inventory, site collect.Si
 	var disks []parse.PhysicalDisk
 	var hardware parse.NodeHardware
 	var disksErr, hardwareErr error
-	collect.Together(
+	concurrent.Together(
 		func() { c.host = Node(s, inv, site) },
-		func() { disks, disksErr = collect.Hear(s, e, "disks", parse.Disks) },
-		func() { hardware, hardwareErr = collect.Hear(s, e, "node-hardware", parse.ReadNodeHardware) },
+		func() { disks, disksErr = session.Hear(s, e, "disks", parse.Disks) },
+		func() { hardware, hardwareErr = session.Hear(s, e, "node-hardware", parse.ReadNodeHardware) },
 	)
 	c.miss(disksErr, services.DevicesPart)
 	c.miss(hardwareErr, services.DevicesPart)

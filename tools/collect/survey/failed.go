@@ -4,18 +4,22 @@ import (
 	"maps"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // MarkFailed asks systemd which of the units that [WithInactive] added have failed. It also adds the failed ones
 // among the units that a host does not list, although they are enabled or were seen before. seenBefore is keyed by
 // subject. It enters each guest that has any. Where systemd cannot be asked, nothing changes.
-func MarkFailed(s *collect.Session, inv *collect.Inventory, hosts []services.Host, seenBefore map[string][]services.Service) {
+func MarkFailed(s *session.Session, inv *inventory.Inventory, hosts []services.Host, seenBefore map[string][]services.Service) {
 	if inv == nil {
 		return
 	}
@@ -24,7 +28,7 @@ func MarkFailed(s *collect.Session, inv *collect.Inventory, hosts []services.Hos
 		bySubject[h.Subject] = &hosts[i]
 	}
 	for _, c := range inv.Clusters {
-		collect.Parallel(inv.Places(c), func(_ int, p *collect.Place) {
+		concurrent.Parallel(inv.Places(c), func(_ int, p *inventory.Place) {
 			h := bySubject[p.Subject()]
 			if h == nil || !h.Has(services.ProcessesPart) {
 				return
@@ -37,7 +41,7 @@ func MarkFailed(s *collect.Session, inv *collect.Inventory, hosts []services.Hos
 				return unit.Kind == services.Systemd && !runs(*h, unit.Kind, unit.Unit)
 			})
 			if len(missing) > 0 || slices.ContainsFunc(h.Services, isInDoubt) {
-				units, err := collect.ReadUnits(s.Isolated(), e, p)
+				units, err := guestos.ReadUnits(s.Isolated(), e, p)
 				s.Note(p.Node, err)
 				markFailed(h, missing, units)
 			}
@@ -47,12 +51,12 @@ func MarkFailed(s *collect.Session, inv *collect.Inventory, hosts []services.Hos
 
 // AddAllFailed asks systemd in every running guest, at a Perl start for each VM. Unlike [MarkFailed], it also
 // finds the units that were never seen to run, such as the jobs of timers.
-func AddAllFailed(s *collect.Session, guests []*collect.Place, hosts []services.Host) {
-	places := map[string]*collect.Place{}
+func AddAllFailed(s *session.Session, guests []*inventory.Place, hosts []services.Host) {
+	places := map[string]*inventory.Place{}
 	for _, p := range guests {
 		places[p.Subject()] = p
 	}
-	collect.Parallel(hosts, func(i int, h services.Host) {
+	concurrent.Parallel(hosts, func(i int, h services.Host) {
 		if !h.Has(services.ProcessesPart) || h.Kind == services.Node {
 			return
 		}
@@ -64,7 +68,7 @@ func AddAllFailed(s *collect.Session, guests []*collect.Place, hosts []services.
 		var units []parse.GuestUnit
 		e, err := p.In.At(p.Node)
 		if err == nil {
-			units, err = collect.ReadUnits(s, e, p)
+			units, err = guestos.ReadUnits(s, e, p)
 		}
 		if err != nil {
 			s.Miss(p.Node, err)
@@ -110,11 +114,11 @@ func markFailed(h *services.Host, missing []services.Service, units []parse.Gues
 
 // enabledWithoutProcess returns the enabled units of an LXC guest that should run, even if it is still booting.
 // A server's unit can stay active although the instances that it starts have failed.
-func enabledWithoutProcess(s *collect.Session, e *collect.Entry, p *collect.Place, h services.Host) (units []services.Service) {
+func enabledWithoutProcess(s *session.Session, e *session.Entry, p *inventory.Place, h services.Host) (units []services.Service) {
 	if h.Kind != services.LXC {
 		return nil
 	}
-	links, _ := collect.ReadUnitLinks(s, e, p.VMID) // WithInactive reports a failure
+	links, _ := lxc.ReadUnitLinks(s, e, p.VMID) // WithInactive reports a failure
 	booted := model.GuestLook{Row: p.Guest, Now: s.Judged}
 	booted.Row.UptimeS = new(int64(longAfterBootS))
 	for _, name := range links.Enabled {

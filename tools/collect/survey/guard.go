@@ -4,10 +4,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/firewall"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -22,14 +24,14 @@ type guard struct {
 	unread string
 }
 
-func guardOf(s *collect.Session, inv *collect.Inventory, h services.Host) *guard {
+func guardOf(s *session.Session, inv *inventory.Inventory, h services.Host) *guard {
 	g := &guard{host: h, devices: []device{{address: mainAddress(h), filtered: true}}}
 	if h.Kind == services.DockerHost {
 		return g
 	}
 	if err := g.read(s, inv); err != nil {
 		s.Tolerate(h.Node, err)
-		g.unread = "the firewall could not be read: " + collect.AsError(err).Message
+		g.unread = "the firewall could not be read: " + session.AsError(err).Message
 	}
 	g.addFurtherAddresses()
 	return g
@@ -42,11 +44,11 @@ func mainAddress(h services.Host) netip.Addr {
 	return netip.Addr{}
 }
 
-func (g *guard) read(s *collect.Session, inv *collect.Inventory) error {
+func (g *guard) read(s *session.Session, inv *inventory.Inventory) error {
 	h := g.host
 	c := clusterOf(inv, h)
 	if c == nil {
-		return collect.Errorf(show.NotFound, "the cluster of %s is unknown", h.Who)
+		return session.Errorf(show.NotFound, "the cluster of %s is unknown", h.Who)
 	}
 	config := c.Config(h.VMID)
 	if config != nil {
@@ -54,7 +56,7 @@ func (g *guard) read(s *collect.Session, inv *collect.Inventory) error {
 	}
 	switches := c.Firewalls
 	if switches == nil {
-		pools, err := collect.Hear(s, c.Server, "pools", parse.Pools)
+		pools, err := session.Hear(s, c.Server, "pools", parse.Pools)
 		if err != nil {
 			return err
 		}
@@ -64,9 +66,9 @@ func (g *guard) read(s *collect.Session, inv *collect.Inventory) error {
 		return nil
 	}
 	if config == nil && h.Kind != services.Node {
-		place := &collect.Place{In: c}
+		place := &inventory.Place{In: c}
 		place.Type, place.Node, place.VMID = string(h.Kind), h.Node, h.VMID
-		config, err := collect.ReadConfig(s, place)
+		config, err := inventory.ReadConfig(s, place)
 		if err != nil {
 			return err
 		}
@@ -78,7 +80,7 @@ func (g *guard) read(s *collect.Session, inv *collect.Inventory) error {
 	return g.readRules(s, inv, c)
 }
 
-func clusterOf(inv *collect.Inventory, h services.Host) *collect.Cluster {
+func clusterOf(inv *inventory.Inventory, h services.Host) *inventory.Cluster {
 	if inv != nil {
 		for _, c := range inv.Clusters {
 			if inv.Label(c) == h.Cluster && slices.Contains(c.Nodes(), h.Node) {
@@ -89,19 +91,19 @@ func clusterOf(inv *collect.Inventory, h services.Host) *collect.Cluster {
 	return nil
 }
 
-func (g *guard) readRules(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) (err error) {
-	type key struct{ site collect.Site }
-	site := collect.Site{Cluster: c, Node: g.host.Node}
+func (g *guard) readRules(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster) (err error) {
+	type key struct{ site inventory.Site }
+	site := inventory.Site{Cluster: c, Node: g.host.Node}
 	filter := &firewall.Filter{VMID: g.host.VMID}
-	collect.Together(
-		func() { filter.Config, err = collect.Hear(s, c.Server, "firewall-config", firewall.Parse) },
+	concurrent.Together(
+		func() { filter.Config, err = session.Hear(s, c.Server, "firewall-config", firewall.Parse) },
 		func() {
 			if e, offline := c.At(g.host.Node); offline == nil {
-				g.links = collect.Told(s, e, "addresses", parse.Links, s.Note).Value
+				g.links = session.Told(s, e, "addresses", parse.Links, s.Note).Value
 			}
 		},
 		func() {
-			filter.Node, _ = collect.Once(s, key{site}, func() (firewall.Node, error) { return readBackend(s.Isolated(), inv, site), nil })
+			filter.Node, _ = session.Once(s, key{site}, func() (firewall.Node, error) { return readBackend(s.Isolated(), inv, site), nil })
 		},
 	)
 	if err == nil {
@@ -112,15 +114,15 @@ func (g *guard) readRules(s *collect.Session, inv *collect.Inventory, c *collect
 }
 
 // readBackend reads what shows whether a node's firewall works. What cannot be read stays unset.
-func readBackend(s *collect.Session, inv *collect.Inventory, site collect.Site) firewall.Node {
+func readBackend(s *session.Session, inv *inventory.Inventory, site inventory.Site) firewall.Node {
 	node := firewall.Node{Name: site.Node}
 	e, err := site.Cluster.At(site.Node)
 	if err != nil {
 		return node
 	}
-	collect.Together(
+	concurrent.Together(
 		func() {
-			packages, _ := collect.Hear(s, e, "package-states", parse.PackageStates)
+			packages, _ := session.Hear(s, e, "package-states", parse.PackageStates)
 			for name, state := range packages {
 				if state.Installed() {
 					node.Installed = append(node.Installed, name)
@@ -132,13 +134,13 @@ func readBackend(s *collect.Session, inv *collect.Inventory, site collect.Site) 
 				node.Running = show.Each(h.Services, func(service services.Service) string { return service.Name })
 			}
 		},
-		func() { node.CannotLoad, _ = collect.Hear(s, e, "firewall-load-errors", parse.FirewallKeepsFailing) },
+		func() { node.CannotLoad, _ = session.Hear(s, e, "firewall-load-errors", parse.FirewallKeepsFailing) },
 	)
 	return node
 }
 
 // clusterNetwork returns the subnet of the node's address in the cluster, and the other nodes' addresses.
-func (g *guard) clusterNetwork(c *collect.Cluster) (network netip.Prefix, peers []netip.Addr) {
+func (g *guard) clusterNetwork(c *inventory.Cluster) (network netip.Prefix, peers []netip.Addr) {
 	var own netip.Addr
 	if g.host.Kind == services.Node {
 		own = mainAddress(g.host) // .members has no address for a node outside a cluster

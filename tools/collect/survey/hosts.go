@@ -5,20 +5,21 @@ import (
 	"fmt"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Hosts names the hosts of [All], without reading anything from them. inv may be nil.
-func Hosts(s *collect.Session, inv *collect.Inventory) (hosts []services.Host) {
+func Hosts(s *session.Session, inv *inventory.Inventory) (hosts []services.Host) {
 	if inv == nil {
-		inv = &collect.Inventory{}
+		inv = &inventory.Inventory{}
 	}
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
-			hosts = append(hosts, nodeHost(inv, collect.Site{Cluster: c, Node: node}))
+			hosts = append(hosts, nodeHost(inv, inventory.Site{Cluster: c, Node: node}))
 		}
 		for _, p := range inv.Places(c) {
 			if !p.Template {
@@ -26,10 +27,10 @@ func Hosts(s *collect.Session, inv *collect.Inventory) (hosts []services.Host) {
 			}
 		}
 	}
-	return append(hosts, show.Each(collect.DockerHosts(s), dockerHost)...)
+	return append(hosts, show.Each(inventory.DockerHosts(s), dockerHost)...)
 }
 
-func nodeHost(inv *collect.Inventory, site collect.Site) services.Host {
+func nodeHost(inv *inventory.Inventory, site inventory.Site) services.Host {
 	cluster := inv.Label(site.Cluster)
 	return services.Host{
 		Subject: model.Subject(cluster, "node", site.Node), Place: model.Subject(site.Cluster.Name, "node", site.Node),
@@ -37,7 +38,7 @@ func nodeHost(inv *collect.Inventory, site collect.Site) services.Host {
 	}
 }
 
-func guestHost(p *collect.Place) services.Host {
+func guestHost(p *inventory.Place) services.Host {
 	state := services.Paused
 	switch p.Status {
 	case model.Running, model.Stopped, model.Unknown:
@@ -55,7 +56,7 @@ func guestHost(p *collect.Place) services.Host {
 }
 
 // identityOf survives migration and restoring a backup. A new guest differs in at least one field.
-func identityOf(p *collect.Place) (string, services.Traits) {
+func identityOf(p *inventory.Place) (string, services.Traits) {
 	if p.Config == nil {
 		return "", services.Traits{}
 	}
@@ -68,7 +69,7 @@ func identityOf(p *collect.Place) (string, services.Traits) {
 	return fmt.Sprintf("%x", sum[:6]), services.Traits{Origin: fmt.Sprint(p.Type, " ", created), Name: p.Name, MAC: mac}
 }
 
-func dockerHost(e *collect.Entry) services.Host {
+func dockerHost(e *session.Entry) services.Host {
 	name := show.Clean(model.HostName(e.Dest))
 	subject := dockerHostSubject(e)
 	return services.Host{Subject: subject, Place: subject, Kind: services.DockerHost, Name: name, Who: name, State: services.Running}

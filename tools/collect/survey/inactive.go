@@ -5,11 +5,15 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,18 +23,18 @@ const enabledButInactive services.State = "inactive"
 
 // WithInactive returns a copy of the hosts with the units added that should run and do not, as far as a node
 // can tell without entering its guests.
-func WithInactive(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []services.Host {
+func WithInactive(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []services.Host {
 	if inv == nil {
 		return slices.Clone(hosts)
 	}
-	clusters, places := map[string]*collect.Cluster{}, map[string]*collect.Place{}
+	clusters, places := map[string]*inventory.Cluster{}, map[string]*inventory.Place{}
 	for _, c := range inv.Clusters {
 		clusters[inv.Label(c)] = c
 		for _, p := range inv.Places(c) {
 			places[p.Subject()] = p
 		}
 	}
-	return collect.Each(hosts, func(h services.Host) services.Host {
+	return concurrent.Each(hosts, func(h services.Host) services.Host {
 		if h.Kind != services.Node && h.Kind != services.LXC && h.Kind != services.VM || !h.Has(services.ProcessesPart) {
 			return h
 		}
@@ -43,10 +47,10 @@ func WithInactive(s *collect.Session, inv *collect.Inventory, hosts []services.H
 		case services.Node:
 			inactive, err = failedOnNode(s, e)
 		case services.VM: // from the request that has listed its processes
-			inactive = inactiveInGuest(s, p, h, parse.UnitLinks{OpenRC: collect.ReadVMOverview(s, e, p).OpenRC})
+			inactive = inactiveInGuest(s, p, h, parse.UnitLinks{OpenRC: vm.ReadOverview(s, e, p).OpenRC})
 		default:
 			var links parse.UnitLinks
-			links, err = collect.ReadUnitLinks(s, e, p.VMID)
+			links, err = lxc.ReadUnitLinks(s, e, p.VMID)
 			inactive = inactiveInGuest(s, p, h, links)
 		}
 		s.Tolerate(h.Node, err)
@@ -57,13 +61,13 @@ func WithInactive(s *collect.Session, inv *collect.Inventory, hosts []services.H
 
 // Prefetch reads what [Guest] and [WithInactive] need of running containers, so that it can
 // overlap with the queries of their runtimes. Those two report any error.
-func Prefetch(s *collect.Session, guests []*collect.Place) {
-	collect.Parallel(guests, func(_ int, p *collect.Place) {
+func Prefetch(s *session.Session, guests []*inventory.Place) {
+	concurrent.Parallel(guests, func(_ int, p *inventory.Place) {
 		if services.HostKind(p.Type) != services.LXC || p.Status != model.Running {
 			return
 		}
 		if e, err := p.In.At(p.Node); err == nil {
-			collect.Together(func() { readNodeProc(s, e) }, func() { _, _ = collect.ReadUnitLinks(s, e, p.VMID) })
+			concurrent.Together(func() { readNodeProc(s, e) }, func() { _, _ = lxc.ReadUnitLinks(s, e, p.VMID) })
 		}
 	})
 }
@@ -76,8 +80,8 @@ func inactiveUnit(kind services.Kind, unit string, state services.State) service
 	return services.Service{Name: show.Clean(strings.TrimSuffix(unit, ".service")), Kind: kind, Unit: show.Clean(unit), State: state}
 }
 
-func failedOnNode(s *collect.Session, e *collect.Entry) (failed []services.Service, _ error) {
-	units, err := collect.Hear(s, e, "node-units", parse.NodeUnits)
+func failedOnNode(s *session.Session, e *session.Entry) (failed []services.Service, _ error) {
+	units, err := session.Hear(s, e, "node-units", parse.NodeUnits)
 	for _, unit := range units {
 		if unit.Active == "failed" && strings.HasSuffix(unit.Name, ".service") {
 			failed = append(failed, inactiveUnit(services.Systemd, unit.Name, services.Failed))
@@ -87,7 +91,7 @@ func failedOnNode(s *collect.Session, e *collect.Entry) (failed []services.Servi
 }
 
 // inactiveInGuest asks the checks, which know the units that are idle in healthy containers.
-func inactiveInGuest(s *collect.Session, p *collect.Place, h services.Host, links parse.UnitLinks) (inactive []services.Service) {
+func inactiveInGuest(s *session.Session, p *inventory.Place, h services.Host, links parse.UnitLinks) (inactive []services.Service) {
 	guest := model.GuestLook{Row: p.Guest, Config: cmp.Or(p.Config, &parse.GuestConfig{}), Now: s.Judged}
 	for _, unit := range slices.Compact(slices.Sorted(slices.Values(links.Enabled))) {
 		_, active := links.Started[unit]

@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -26,15 +29,15 @@ var (
 func (c *collector) withMounts(rest func(), read func() ([]services.Mount, error)) {
 	var mounts []services.Mount
 	var err error
-	collect.Together(rest, func() { mounts, err = read() })
+	concurrent.Together(rest, func() { mounts, err = read() })
 	c.host.Mounts = mounts
 	c.miss(err, services.MountsPart)
 }
 
-func nodeMounts(s *collect.Session, e *collect.Entry) ([]services.Mount, error) {
-	table, err := collect.Hear(s, e, "mounts", parse.Mounts)
+func nodeMounts(s *session.Session, e *session.Entry) ([]services.Mount, error) {
+	table, err := session.Hear(s, e, "mounts", parse.Mounts)
 	if err == nil && len(table) == 0 {
-		err = collect.Errorf(show.Internal, "the mount table is empty")
+		err = session.Errorf(show.Internal, "the mount table is empty")
 	}
 	var all []parse.SystemMount
 	for _, m := range table {
@@ -48,8 +51,8 @@ func nodeMounts(s *collect.Session, e *collect.Entry) ([]services.Mount, error) 
 }
 
 // containerMounts counts only shares as the container's own. Everything else is in its configuration.
-func containerMounts(s *collect.Session, e *collect.Entry, p *collect.Place) ([]services.Mount, error) {
-	table, err := collect.ReadContainerMounts(s, e, p.VMID)
+func containerMounts(s *session.Session, e *session.Entry, p *inventory.Place) ([]services.Mount, error) {
+	table, err := lxc.ReadMounts(s, e, p.VMID)
 	var configured []string
 	if p.Config != nil {
 		for _, d := range p.Config.Current.Disks {

@@ -4,14 +4,15 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/firewall"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Outbound sums up what the firewall does to a host's outgoing connections.
-func Outbound(s *collect.Session, inv *collect.Inventory, h services.Host) services.Verdict {
+func Outbound(s *session.Session, inv *inventory.Inventory, h services.Host) services.Verdict {
 	switch g := guardOf(s, inv, h); {
 	case g.unread != "":
 		return cleaned(services.ReachUnknown.Because(g.unread))
@@ -23,7 +24,7 @@ func Outbound(s *collect.Session, inv *collect.Inventory, h services.Host) servi
 
 // Passage tests a new connection against the client's outbound rules and the server's inbound
 // rules. server is nil for a machine outside the profile, and address is zero if it is unknown.
-func Passage(s *collect.Session, inv *collect.Inventory, client services.Host, server *services.Host, address netip.Addr, port services.Port) services.Passage {
+func Passage(s *session.Session, inv *inventory.Inventory, client services.Host, server *services.Host, address netip.Addr, port services.Port) services.Passage {
 	from := &guard{host: client}
 	if client.Subject != "" {
 		from = guardOf(s, inv, client)
@@ -44,7 +45,7 @@ func Passage(s *collect.Session, inv *collect.Inventory, client services.Host, s
 }
 
 // Admits tests a new connection from a source address against the server's inbound rules.
-func Admits(s *collect.Session, inv *collect.Inventory, server services.Host, address netip.Addr, port services.Port, source netip.Addr) services.Verdict {
+func Admits(s *session.Session, inv *inventory.Inventory, server services.Host, address netip.Addr, port services.Port, source netip.Addr) services.Verdict {
 	g := guardOf(s, inv, server)
 	return g.agree(g.entrances(address), port, func(t firewall.Target) services.Verdict { return g.filter.Admits(t, source) })
 }
@@ -94,12 +95,12 @@ func (g *guard) routeTo(server netip.Addr) route {
 }
 
 // isBehindNode reports whether a guest's gateway may be its own node, as on a NAT bridge.
-func isBehindNode(s *collect.Session, inv *collect.Inventory, guest services.Host, r route) bool {
+func isBehindNode(s *session.Session, inv *inventory.Inventory, guest services.Host, r route) bool {
 	c := clusterOf(inv, guest)
 	if c == nil || guest.Kind == services.Node || len(r.exits) == 0 {
 		return false
 	}
-	node := Node(s.Isolated(), inv, collect.Site{Cluster: c, Node: guest.Node})
+	node := Node(s.Isolated(), inv, inventory.Site{Cluster: c, Node: guest.Node})
 	if gateway := r.exits[0].gateway; gateway.IsValid() {
 		return slices.Contains(node.Addresses, gateway)
 	}
@@ -131,7 +132,7 @@ func (g *guard) agree(devices []device, port services.Port, test func(firewall.T
 
 // WouldAdmit is [Admits] for a firewall that logs failed updates, whose rules may be in effect all the same.
 // It is unknown for any other.
-func WouldAdmit(s *collect.Session, inv *collect.Inventory, server services.Host, address netip.Addr, port services.Port, source netip.Addr) services.Verdict {
+func WouldAdmit(s *session.Session, inv *inventory.Inventory, server services.Host, address netip.Addr, port services.Port, source netip.Addr) services.Verdict {
 	g := guardOf(s, inv, server)
 	if g.filter == nil || !g.filter.Node.CannotLoad {
 		return services.Verdict{Reach: services.ReachUnknown}

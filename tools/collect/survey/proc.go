@@ -5,9 +5,11 @@ import (
 	"maps"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -21,14 +23,14 @@ type nodeProc struct {
 	networksErr  error
 }
 
-type nodeProcKey struct{ entry *collect.Entry }
+type nodeProcKey struct{ entry *session.Entry }
 
-func readNodeProc(s *collect.Session, e *collect.Entry) nodeProc {
-	node, _ := collect.Once(s, nodeProcKey{e}, func() (node nodeProc, _ error) {
+func readNodeProc(s *session.Session, e *session.Entry) nodeProc {
+	node, _ := session.Once(s, nodeProcKey{e}, func() (node nodeProc, _ error) {
 		var snapshot procfs.Snapshot
-		collect.Together(
-			func() { snapshot, node.processesErr = collect.Hear(s, e, "processes", procfs.Parse) },
-			func() { node.networks, node.networksErr = collect.ReadSockets(s, e) },
+		concurrent.Together(
+			func() { snapshot, node.processesErr = session.Hear(s, e, "processes", procfs.Parse) },
+			func() { node.networks, node.networksErr = lxc.ReadSockets(s, e) },
 		)
 		var sockets []procfs.Socket
 		for network := range maps.Values(node.networks) {
@@ -41,19 +43,19 @@ func readNodeProc(s *collect.Session, e *collect.Entry) nodeProc {
 	return node
 }
 
-// readFromNode reads a container, or with collect.NodeNamespace the node itself.
-func (c *collector) readFromNode(e *collect.Entry, vmid int) {
+// readFromNode reads a container, or with session.NodeNamespace the node itself.
+func (c *collector) readFromNode(e *session.Entry, vmid int) {
 	node := readNodeProc(c.s, e)
 	c.facts.Processes, c.facts.Holders = node.processes[vmid], node.holders
 	c.facts.ReadAt, c.namespaces = node.readAt, c.readsNamespacesFrom(e)
 	c.checkProcesses(cmp.Or(node.processesErr, c.s.Omitted(e, "processes", vmid)))
-	c.useNetwork(node.networks[vmid], collect.ErrorFor(vmid, node.networksErr))
+	c.useNetwork(node.networks[vmid], lxc.ErrorFor(vmid, node.networksErr))
 }
 
-func (c *collector) readDockerHost(e *collect.Entry) {
-	snapshot, err := collect.Hear(c.s, e, "host-processes", procfs.Parse)
+func (c *collector) readDockerHost(e *session.Entry) {
+	snapshot, err := session.Hear(c.s, e, "host-processes", procfs.Parse)
 	if err == nil && len(snapshot.Processes) == 0 {
-		err = collect.NotInspectable(c.host.Subject, "its grep cannot search /proc, as with BusyBox")
+		err = session.NotInspectable(c.host.Subject, "its grep cannot search /proc, as with BusyBox")
 	}
 	c.useSearch(snapshot, err)
 	c.namespaces = c.readsNamespacesFrom(e)
@@ -66,7 +68,7 @@ func (c *collector) useSearch(snapshot procfs.Snapshot, err error) {
 		c.facts.Processes[pid] = *p
 	}
 	if err == nil && snapshot.Processes[1] == nil {
-		c.checkProcesses(collect.NotInspectable(c.host.Subject, "the processes of other users are hidden"))
+		c.checkProcesses(session.NotInspectable(c.host.Subject, "the processes of other users are hidden"))
 	} else {
 		c.checkProcesses(err)
 	}
@@ -96,5 +98,5 @@ func (c *collector) useNetwork(network *procfs.Network, err error) {
 }
 
 func (c *collector) failure(clause string) error {
-	return collect.Errorf(show.Unsupported, "%s: %s", c.host.Who, clause).About(c.host.Subject)
+	return session.Errorf(show.Unsupported, "%s: %s", c.host.Who, clause).About(c.host.Subject)
 }

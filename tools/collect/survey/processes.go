@@ -3,15 +3,19 @@ package survey
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Processes is [All] without the container runtimes and the mounts. Of a guest that is not to be entered,
 // it has only the state.
-func Processes(s *collect.Session, inv *collect.Inventory, isEntered func(*collect.Place) bool) []services.Host {
+func Processes(s *session.Session, inv *inventory.Inventory, isEntered func(*inventory.Place) bool) []services.Host {
 	return readProcesses(s, inv, isEntered, func(c *collector) services.Host {
 		c.host.Fill(c.facts)
 		return c.host
@@ -19,17 +23,17 @@ func Processes(s *collect.Session, inv *collect.Inventory, isEntered func(*colle
 }
 
 // Listeners is [All] without the mounts, and without the sockets inside containers. inv may be nil.
-func Listeners(s *collect.Session, inv *collect.Inventory, runtimes []model.RuntimeAnswer) []services.Host {
-	return readProcesses(s, cmp.Or(inv, &collect.Inventory{}), func(*collect.Place) bool { return true }, func(c *collector) services.Host {
+func Listeners(s *session.Session, inv *inventory.Inventory, runtimes []model.RuntimeAnswer) []services.Host {
+	return readProcesses(s, cmp.Or(inv, &inventory.Inventory{}), func(*inventory.Place) bool { return true }, func(c *collector) services.Host {
 		c.namespaces = nil
 		return c.finish(show.Only(runtimes, func(r model.RuntimeAnswer) bool { return r.Place.Subject("") == c.host.Subject }))
 	})
 }
 
-func readProcesses(s *collect.Session, inv *collect.Inventory, isEntered func(*collect.Place) bool, finish func(*collector) services.Host) []services.Host {
+func readProcesses(s *session.Session, inv *inventory.Inventory, isEntered func(*inventory.Place) bool, finish func(*collector) services.Host) []services.Host {
 	var jobs []func(*collector)
 	for _, cluster := range inv.Clusters {
-		read := func(c *collector, node string, use func(*collect.Entry)) {
+		read := func(c *collector, node string, use func(*session.Entry)) {
 			if e, err := cluster.At(node); err != nil && c.host.State != services.Stopped {
 				c.unreachable(err)
 			} else if c.host.State == services.Running {
@@ -38,8 +42,8 @@ func readProcesses(s *collect.Session, inv *collect.Inventory, isEntered func(*c
 		}
 		for _, node := range cluster.Nodes() {
 			jobs = append(jobs, func(c *collector) {
-				c.host = nodeHost(inv, collect.Site{Cluster: cluster, Node: node})
-				read(c, node, func(e *collect.Entry) { c.readFromNode(e, collect.NodeNamespace) })
+				c.host = nodeHost(inv, inventory.Site{Cluster: cluster, Node: node})
+				read(c, node, func(e *session.Entry) { c.readFromNode(e, session.NodeNamespace) })
 			})
 		}
 		for _, p := range inv.Places(cluster) {
@@ -48,28 +52,28 @@ func readProcesses(s *collect.Session, inv *collect.Inventory, isEntered func(*c
 			}
 			jobs = append(jobs, func(c *collector) {
 				c.host = guestHost(p)
-				read(c, p.Node, func(e *collect.Entry) {
+				read(c, p.Node, func(e *session.Entry) {
 					if !isEntered(p) {
 						return
 					}
-					if fallback := collect.FindFallbackHost(s, p); fallback != nil {
+					if fallback := docker.FindFallbackHost(s, p); fallback != nil {
 						c.readDockerHost(fallback)
 					} else if c.host.Kind == services.LXC {
 						c.readFromNode(e, p.VMID)
 					} else {
-						c.useSearch(collect.ReadVMProcesses(s, e, p))
+						c.useSearch(vm.ReadProcesses(s, e, p))
 					}
 				})
 			})
 		}
 	}
-	for _, e := range collect.DockerHosts(s) {
+	for _, e := range inventory.DockerHosts(s) {
 		jobs = append(jobs, func(c *collector) {
 			c.host = dockerHost(e)
 			c.readDockerHost(e)
 		})
 	}
-	return collect.Each(jobs, func(job func(*collector)) services.Host {
+	return concurrent.Each(jobs, func(job func(*collector)) services.Host {
 		c := collector{s: s}
 		job(&c)
 		return finish(&c)

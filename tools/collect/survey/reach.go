@@ -7,16 +7,18 @@ import (
 	"strings"
 	"sync"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/firewall"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Reach sets Reach and ReachReason for each port of hosts. inv may be nil. It reads a cluster's
 // rules only if its firewall is enabled, and cannot see a firewall inside a guest.
-func Reach(s *collect.Session, inv *collect.Inventory, hosts []services.Host) {
-	collect.Parallel(hosts, func(n int, h services.Host) {
+func Reach(s *session.Session, inv *inventory.Inventory, hosts []services.Host) {
+	concurrent.Parallel(hosts, func(n int, h services.Host) {
 		guarded := sync.OnceValue(func() *guard { return guardOf(s, inv, h) })
 		for _, service := range h.Services {
 			for i := range service.Ports {
@@ -66,7 +68,7 @@ func (g *guard) verdictAtOwnAddress(port services.Port) services.Verdict {
 }
 
 // ReachAt is the reach of a port at one of its host's addresses.
-func ReachAt(s *collect.Session, inv *collect.Inventory, h services.Host, port services.Port, address netip.Addr) services.Verdict {
+func ReachAt(s *session.Session, inv *inventory.Inventory, h services.Host, port services.Port, address netip.Addr) services.Verdict {
 	g := guardOf(s, inv, h)
 	if g.filter != nil {
 		port.Addresses = []netip.Addr{address}

@@ -13,11 +13,13 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
 // reachIn returns the reach and its reason by VMID:PORT, and how often the rules were read.
-func reachIn(t *testing.T, scenario string, need collect.Need, rules *fixtures.Answer) (map[string]string, int32) {
+func reachIn(t *testing.T, scenario string, need inventory.Need, rules *fixtures.Answer) (map[string]string, int32) {
 	t.Helper()
 	var reads atomic.Int32
 	spoil := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
@@ -31,7 +33,7 @@ func reachIn(t *testing.T, scenario string, need collect.Need, rules *fixtures.A
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &collect.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
+	s := &session.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
 	inv, err := collect.ReadInventory(s, need)
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +67,7 @@ func TestReachFollowsTheFirewall(t *testing.T) {
 		"103:3002": "blocked the input policy DROP in 103.fw blocks it",
 		"104:1883": "lan",
 	}
-	for _, need := range []collect.Need{0, collect.NeedConfigs | collect.NeedPools} {
+	for _, need := range []inventory.Need{0, inventory.NeedConfigs | inventory.NeedPools} {
 		got, reads := reachIn(t, "firewall-reach", need, nil)
 		if diff := cmp.Diff(want, got); diff != "" || reads != 1 {
 			t.Errorf("need %d: %d reads of the rules\n%s", need, reads, diff)
@@ -75,7 +77,7 @@ func TestReachFollowsTheFirewall(t *testing.T) {
 
 func TestUnreadRulesConcernOnlyFilteredPorts(t *testing.T) {
 	for _, rules := range []fixtures.Answer{fixtures.GateRefusal(), {Exit: 124}, {Exit: 2}} {
-		got, _ := reachIn(t, "firewall-reach", collect.NeedConfigs, &rules)
+		got, _ := reachIn(t, "firewall-reach", inventory.NeedConfigs, &rules)
 		if !strings.HasPrefix(got["101:80"], "unknown the firewall could not be read: ") || got["101:8080"] != "loopback" || got["104:1883"] != "lan" {
 			t.Errorf("exit %d: got %q", rules.Exit, got)
 		}
@@ -83,7 +85,7 @@ func TestUnreadRulesConcernOnlyFilteredPorts(t *testing.T) {
 }
 
 func TestRulesAreNotReadWithoutAFirewall(t *testing.T) {
-	got, reads := reachIn(t, "homelab", collect.NeedConfigs, nil)
+	got, reads := reachIn(t, "homelab", inventory.NeedConfigs, nil)
 	for port, reach := range got {
 		if reach != "lan" && reach != "loopback" {
 			t.Errorf("%s: %s", port, reach)

@@ -3,14 +3,16 @@ package survey
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 )
 
 // WithSharedPorts reads which container listens on a port of a shared network. It reads only the machines in
 // which no container claims such a port for itself, and leaves the session complete.
-func WithSharedPorts(s *collect.Session, places []*collect.DockerPlace) []*collect.DockerPlace {
+func WithSharedPorts(s *session.Session, places []*docker.DockerPlace) []*docker.DockerPlace {
 	isInDoubt := func(c model.Container) bool {
 		return c.Via != nil && slices.ContainsFunc(c.Via.Shared, func(p model.ContainerPort) bool { return !p.Configured })
 	}
@@ -23,9 +25,9 @@ func WithSharedPorts(s *collect.Session, places []*collect.DockerPlace) []*colle
 }
 
 // complete surveys the machines that have a container in need, and lets each of their containers take from that.
-func complete(s *collect.Session, places []*collect.DockerPlace, needs func(model.Container) bool, take func(c *model.Container, surveyed model.Container)) {
+func complete(s *session.Session, places []*docker.DockerPlace, needs func(model.Container) bool, take func(c *model.Container, surveyed model.Container)) {
 	quiet := s.ForCheck().Isolated()
-	collect.Parallel(places, func(_ int, p *collect.DockerPlace) {
+	concurrent.Parallel(places, func(_ int, p *docker.DockerPlace) {
 		if !slices.ContainsFunc(p.Containers, needs) {
 			return
 		}
@@ -42,7 +44,7 @@ func complete(s *collect.Session, places []*collect.DockerPlace, needs func(mode
 	})
 }
 
-func hostOfRuntime(s *collect.Session, p *collect.DockerPlace, needs func(model.Container) bool) services.Host {
+func hostOfRuntime(s *session.Session, p *docker.DockerPlace, needs func(model.Container) bool) services.Host {
 	answers := []model.RuntimeAnswer{p.RuntimeAnswer}
 	if p.Guest != nil {
 		return GuestFor(s, p.Guest, answers, needs)

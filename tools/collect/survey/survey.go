@@ -10,72 +10,76 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // All returns each node followed by its guests, then the Docker hosts. inv may be nil.
 // runtimes are the answers of the container runtimes; see [Runtimes].
-func All(s *collect.Session, inv *collect.Inventory, runtimes []model.RuntimeAnswer) []services.Host {
+func All(s *session.Session, inv *inventory.Inventory, runtimes []model.RuntimeAnswer) []services.Host {
 	bySubject := map[string][]model.RuntimeAnswer{}
 	for _, r := range runtimes {
 		bySubject[r.Place.Subject("")] = append(bySubject[r.Place.Subject("")], r)
 	}
 	var jobs []func() services.Host
 	if inv == nil {
-		inv = &collect.Inventory{}
+		inv = &inventory.Inventory{}
 	}
 	for _, c := range inv.Clusters {
-		guests := map[string][]*collect.Place{}
+		guests := map[string][]*inventory.Place{}
 		for _, p := range inv.Places(c) {
 			if !p.Template {
 				guests[p.Node] = append(guests[p.Node], p)
 			}
 		}
 		for _, node := range c.Nodes() {
-			jobs = append(jobs, func() services.Host { return Node(s, inv, collect.Site{Cluster: c, Node: node}) })
+			jobs = append(jobs, func() services.Host { return Node(s, inv, inventory.Site{Cluster: c, Node: node}) })
 			for _, p := range guests[node] {
 				jobs = append(jobs, func() services.Host { return Guest(s, p, bySubject[p.Subject()]) })
 			}
 		}
 	}
-	for _, e := range collect.DockerHosts(s) {
+	for _, e := range inventory.DockerHosts(s) {
 		jobs = append(jobs, func() services.Host { return DockerHost(s, e, bySubject[dockerHostSubject(e)]) })
 	}
-	return collect.Each(jobs, func(job func() services.Host) services.Host { return job() })
+	return concurrent.Each(jobs, func(job func() services.Host) services.Host { return job() })
 }
 
 // Runtimes queries the container runtimes as a scan does. The session must have Whole set, so that
 // a VM is searched only once.
-func Runtimes(s *collect.Session, inv *collect.Inventory) []model.RuntimeAnswer {
-	return collect.Answers(collect.ReadContainers(s, collect.ScannedDockerPlaces(s, inv)))
+func Runtimes(s *session.Session, inv *inventory.Inventory) []model.RuntimeAnswer {
+	return docker.Answers(docker.ReadContainers(s, docker.ScannedPlaces(s, inv)))
 }
 
 // Node returns the services of a node itself.
-func Node(s *collect.Session, inv *collect.Inventory, site collect.Site) services.Host {
+func Node(s *session.Session, inv *inventory.Inventory, site inventory.Site) services.Host {
 	c := collector{s: s, host: nodeHost(inv, site)}
 	if e, err := site.Cluster.At(site.Node); err != nil {
 		c.unreachable(err)
 	} else {
-		c.withMounts(func() { c.readFromNode(e, collect.NodeNamespace) }, func() ([]services.Mount, error) { return nodeMounts(s, e) })
+		c.withMounts(func() { c.readFromNode(e, session.NodeNamespace) }, func() ([]services.Mount, error) { return nodeMounts(s, e) })
 	}
 	return c.finish(nil)
 }
 
 // Guest returns the services of a guest. runtimes are the answers of that guest.
-func Guest(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer) services.Host {
+func Guest(s *session.Session, p *inventory.Place, runtimes []model.RuntimeAnswer) services.Host {
 	return GuestFor(s, p, runtimes, nil)
 }
 
 // GuestFor is [Guest] for a caller that needs the sockets of only the wanted containers of a VM.
 // With a nil isWanted, it reads all.
-func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) services.Host {
+func GuestFor(s *session.Session, p *inventory.Place, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) services.Host {
 	c := collector{s: s, host: guestHost(p)}
 	e, err := p.In.At(p.Node)
-	switch fallback := collect.FindFallbackHost(s, p); {
+	switch fallback := docker.FindFallbackHost(s, p); {
 	case c.host.State == services.Stopped:
 	case fallback != nil:
 		c.host.State = services.Running
@@ -87,12 +91,12 @@ func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnsw
 	case c.host.Kind == services.LXC:
 		c.withMounts(func() { c.readFromNode(e, p.VMID) }, func() ([]services.Mount, error) { return containerMounts(s, e, p) })
 	default:
-		c.useSearch(collect.ReadVMProcesses(s, e, p))
+		c.useSearch(vm.ReadProcesses(s, e, p))
 		c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-			return collect.ReadVMNamespaces(s, e, p, pids)
+			return vm.ReadNamespaces(s, e, p, pids)
 		}
 		c.wantsSockets = isWanted
-		c.useVMMounts(collect.ReadVMOverview(s, e, p).System)
+		c.useVMMounts(vm.ReadOverview(s, e, p).System)
 	}
 	host := c.finish(runtimes)
 	if host.BootedAt.IsZero() && host.State == services.Running && p.UptimeS != nil {
@@ -116,18 +120,18 @@ func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnsw
 const unreadHostMounts = "the mounts of a Docker host are not read"
 
 // DockerHost returns the services of a host that is reached directly.
-func DockerHost(s *collect.Session, e *collect.Entry, runtimes []model.RuntimeAnswer) services.Host {
+func DockerHost(s *session.Session, e *session.Entry, runtimes []model.RuntimeAnswer) services.Host {
 	c := collector{s: s, host: dockerHost(e)}
 	c.readDockerHost(e)
 	c.unread(services.MountsPart, unreadHostMounts)
 	return c.finish(runtimes)
 }
 
-func dockerHostSubject(e *collect.Entry) string { return model.Where{Host: e.Dest}.Subject("") }
+func dockerHostSubject(e *session.Entry) string { return model.Where{Host: e.Dest}.Subject("") }
 
 // A collector gathers the facts of one host.
 type collector struct {
-	s     *collect.Session
+	s     *session.Session
 	host  services.Host
 	facts services.Facts
 	// namespaces is nil if those of its containers cannot be read.
@@ -143,7 +147,7 @@ func (c *collector) miss(err error, parts ...services.Part) {
 	}
 	c.s.Miss(cmp.Or(c.host.Node, c.host.Name), err)
 	for _, part := range parts {
-		c.unread(part, collect.AsError(err).Message)
+		c.unread(part, session.AsError(err).Message)
 	}
 }
 

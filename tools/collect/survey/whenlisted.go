@@ -1,23 +1,25 @@
 package survey
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 )
 
-// WhenVMListed is [collect.WhenListed] for a read that needs the services of a VM. Other machines need
+// WhenVMListed is [docker.WhenListed] for a read that needs the services of a VM. Other machines need
 // none, because their files are read without Perl.
-func WhenVMListed(s *collect.Session, isWanted func(*collect.Place) bool, read func(view *collect.Session, vm *collect.Place, h services.Host)) (wait func()) {
-	isWantedVM := func(p *collect.DockerPlace) bool {
+func WhenVMListed(s *session.Session, isWanted func(*inventory.Place) bool, read func(view *session.Session, vm *inventory.Place, h services.Host)) (wait func()) {
+	isWantedVM := func(p *docker.DockerPlace) bool {
 		return p.Guest != nil && p.Guest.Type == string(services.VM) && isWanted(p.Guest)
 	}
-	return collect.WhenListed(s, isWantedVM, func(view *collect.Session, runtimes []*collect.DockerPlace) {
+	return docker.WhenListed(s, isWantedVM, func(view *session.Session, runtimes []*docker.DockerPlace) {
 		vm := runtimes[0].Guest
-		if h := Guest(view, vm, collect.Answers(runtimes)); h.Has(services.ProcessesPart) {
+		if h := Guest(view, vm, docker.Answers(runtimes)); h.Has(services.ProcessesPart) {
 			read(view, vm, h)
 		}
 	})
 }
 
 // AnyVM wants every VM in [WhenVMListed].
-func AnyVM(*collect.Place) bool { return true }
+func AnyVM(*inventory.Place) bool { return true }

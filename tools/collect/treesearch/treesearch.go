@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/busybox"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -28,9 +31,9 @@ type Result struct {
 
 // Retry searches a machine after its search from the root failed with cause. It returns that error
 // unless it is a timeout that a share can explain, and some directory could be searched.
-func Retry(s *collect.Session, place *collect.DockerPlace, cause error) (Result, error) {
+func Retry(s *session.Session, place *docker.DockerPlace, cause error) (Result, error) {
 	isRecording := s.Via != nil // a recording tells commands apart neither by PID nor by directory
-	if collect.AsError(cause).Code != show.Timeout || isRecording {
+	if session.AsError(cause).Code != show.Timeout || isRecording {
 		return Result{}, cause
 	}
 	m, err := machineAt(s, place)
@@ -40,7 +43,7 @@ func Retry(s *collect.Session, place *collect.DockerPlace, cause error) (Result,
 	}
 	groups := groupTrees(m.mounts)
 	outputs, finished := make([][]byte, len(groups)), make([]bool, len(groups))
-	collect.Parallel(groups, func(i int, group []string) { outputs[i], finished[i] = m.search(group) })
+	concurrent.Parallel(groups, func(i int, group []string) { outputs[i], finished[i] = m.search(group) })
 	r := Result{Output: slices.Concat(outputs...), shares: shares}
 	if len(r.Output) == 0 {
 		return Result{}, cause
@@ -58,7 +61,7 @@ func (r Result) Err() error {
 	if r.Omitted == nil {
 		return nil
 	}
-	return collect.Errorf(show.Timeout, "the search timed out, and left out %s", strings.Join(r.Omitted, ", ")).
+	return session.Errorf(show.Timeout, "the search timed out, and left out %s", strings.Join(r.Omitted, ", ")).
 		WithHint("check whether these mounts respond: %s", show.Few(show.IDs(r.shares)))
 }
 
@@ -101,30 +104,30 @@ func groupTrees(mounts []parse.SystemMount) (groups [][]string) {
 
 // A machine is a VM, or the root directory of a process on a host.
 type machine struct {
-	session *collect.Session
-	place   *collect.DockerPlace // for an LXC guest, its node
+	session *session.Session
+	place   *docker.DockerPlace // for an LXC guest, its node
 	pid     string
 	mounts  []parse.SystemMount
 }
 
-func machineAt(s *collect.Session, place *collect.DockerPlace) (machine, error) {
+func machineAt(s *session.Session, place *docker.DockerPlace) (machine, error) {
 	m := machine{session: s, place: place, pid: "1"}
 	if err := place.Reach(); err != nil {
 		return m, err
 	}
 	if place.Guest != nil && place.Guest.Type == "qemu" {
-		system, err := collect.ReadSystem(s, place.Entry, place.Guest)
+		system, err := guestos.ReadSystem(s, place.Entry, place.Guest)
 		m.mounts = system.Mounts
 		return m, err
 	}
 	if place.Guest != nil {
-		runtimes, err := collect.ReadRuntimes(s, place.Machine)
+		runtimes, err := guestos.ReadRuntimes(s, place.Machine)
 		if err != nil || runtimes.First == "" {
 			return m, err
 		}
-		m.place, m.pid = collect.NewDockerHost(place.Entry), runtimes.First
+		m.place, m.pid = docker.NewDockerHost(place.Entry), runtimes.First
 	}
-	systems, err := collect.Hear(s, place.Entry, "host-mount-points", parse.ReadGuestSystems, m.pid)
+	systems, err := session.Hear(s, place.Entry, "host-mount-points", parse.ReadGuestSystems, m.pid)
 	m.mounts = systems.ByInit[m.pid].Mounts
 	return m, err
 }
@@ -134,9 +137,9 @@ func (m machine) search(group []string) (_ []byte, finished bool) {
 	if !isVM {
 		group = append([]string{m.pid}, group...)
 	}
-	out, err := collect.RunOn(m.session, m.place, "trees", group...)
+	out, err := docker.RunOn(m.session, m.place, "trees", group...)
 	if isVM && busybox.Rejected(out.Stdout, out.Stderr) {
-		out, err = collect.RunOn(m.session, m.place, "busybox-trees", group...)
+		out, err = docker.RunOn(m.session, m.place, "busybox-trees", group...)
 	}
 	if err != nil || out.Exit > 1 { // 1 is for a directory that does not exist
 		return nil, false

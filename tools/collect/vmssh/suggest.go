@@ -8,8 +8,11 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -19,7 +22,7 @@ var localDomains = []string{"lan", "local", "home.arpa", "internal"}
 
 // Known is what the owner's SSH files say.
 type Known struct {
-	s       *collect.Session
+	s       *session.Session
 	aliases []*profiles.Target
 	domains []string
 	// nodeKeys keeps a guest from getting a node proposed by claiming its name or address.
@@ -27,7 +30,7 @@ type Known struct {
 }
 
 // Read resolves the aliases of ssh_config.
-func Read(s *collect.Session, aliases []string) *Known {
+func Read(s *session.Session, aliases []string) *Known {
 	k := &Known{s: s, domains: slices.Concat(s.Profile.ProbeDomains, localDomains)}
 	for _, e := range s.Nodes {
 		host, err := s.HostOf(s.Ctx, e)
@@ -40,7 +43,7 @@ func Read(s *collect.Session, aliases []string) *Known {
 			k.domains = show.AppendOnce(k.domains, domain)
 		}
 	}
-	k.aliases = show.Only(collect.Each(aliases, k.resolve), func(t *profiles.Target) bool { return t != nil })
+	k.aliases = show.Only(concurrent.Each(aliases, k.resolve), func(t *profiles.Target) bool { return t != nil })
 	return k
 }
 
@@ -54,7 +57,7 @@ func (k *Known) resolve(name string) *profiles.Target {
 }
 
 // Suggest returns a VM's most likely destination, or nil. An alias wins, because it has the user and the key.
-func (k *Known) Suggest(p *collect.Place) *profiles.Target {
+func (k *Known) Suggest(p *inventory.Place) *profiles.Target {
 	addresses := addressesOf(k.s, p)
 	isNamed := func(host string) bool {
 		return strings.HasPrefix(strings.ToLower(host)+".", strings.ToLower(p.Name)+".")
@@ -90,7 +93,7 @@ const mostAddresses = 8
 
 // addressesOf asks the guest agent only if the configuration and the node know no IPv4 address. A source
 // that fails costs only a suggestion.
-func addressesOf(s *collect.Session, p *collect.Place) []string {
+func addressesOf(s *session.Session, p *inventory.Place) []string {
 	nics := p.Config.Current.NICsAndIPConfigs()
 	var found []netip.Addr
 	add := func(mac string, addresses ...netip.Addr) {
@@ -102,13 +105,13 @@ func addressesOf(s *collect.Session, p *collect.Place) []string {
 		found = append(found, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
 	}
 	if node, err := p.In.At(p.Node); err == nil {
-		neighbours, _ := collect.Hear(s, node, "neighbours", parse.Neighbours)
+		neighbours, _ := session.Hear(s, node, "neighbours", parse.Neighbours)
 		for _, n := range neighbours {
 			add(n.MAC, n.Addr)
 		}
 	}
 	if !slices.ContainsFunc(found, netip.Addr.Is4) {
-		interfaces, _ := collect.ReadInterfaces(s, p)
+		interfaces, _ := networks.ReadInterfaces(s, p)
 		for _, i := range interfaces {
 			add(i.MAC, show.Each(i.Addresses, netip.Prefix.Addr)...)
 		}

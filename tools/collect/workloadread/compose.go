@@ -4,12 +4,16 @@ import (
 	"slices"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/proxyfiles"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/composefile"
 	"pvelens/tools/model/dockersettings"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,7 +23,7 @@ func (q Query) ComposeSources(all, chosen []model.Container) *composefile.Daemon
 		Machine: q.Place.Name(), Containers: all,
 		Settings: map[string]dockersettings.Object{}, Networks: map[string]dockersettings.Object{},
 	}
-	collect.Together(
+	concurrent.Together(
 		func() { q.miss(q.readContainers(d, chosen)) },
 		func() { q.miss(q.readNetworks(d)) },
 		func() { d.Records = q.containerRecords() },
@@ -29,7 +33,7 @@ func (q Query) ComposeSources(all, chosen []model.Container) *composefile.Daemon
 
 func (q Query) readContainers(d *composefile.Daemon, chosen []model.Container) error {
 	ids := show.Each(chosen, func(c model.Container) string { return c.ID })
-	collect.ExpectSettings(q.Session, q.Place, ids)
+	docker.ExpectSettings(q.Session, q.Place, ids)
 	containers, err := q.inspectAll("container", ids)
 	for _, c := range containers {
 		d.Settings[c.ID] = c
@@ -64,12 +68,12 @@ func (q Query) containerRecords() routes.Root {
 	}
 	init := 1
 	if q.isLXC() {
-		seen, _ := collect.ReadRuntimes(q.Session, q.Place.Machine) // it has just led to the containers
+		seen, _ := guestos.ReadRuntimes(q.Session, q.Place.Machine) // it has just led to the containers
 		init, _ = strconv.Atoi(seen.First)                          // ProxyFiles reports a missing one
 	}
 	pid := procfs.PID(init)
-	roots, err := collect.ReadProxyFiles(q.Session, q.Place.Entry, q.Place.Guest, map[procfs.PID][]routes.Filter{pid: {routes.ContainerFilter}})
-	if err != nil && (collect.CauseOf(err).IsLimit() || collect.AsError(err).Code == show.PermissionDenied) {
+	roots, err := proxyfiles.Read(q.Session, q.Place.Entry, q.Place.Guest, map[procfs.PID][]routes.Filter{pid: {routes.ContainerFilter}})
+	if err != nil && (session.CauseOf(err).IsLimit() || session.AsError(err).Code == show.PermissionDenied) {
 		q.Session.Note(q.Place.ProblemNode(), err)
 	} else {
 		q.miss(err)

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/workload"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -61,7 +62,7 @@ func (q Query) Disk() (disk workload.Disk, err error) {
 		return disk, err
 	}
 	if disk, err = workload.ParseDisk(out.Stdout); err != nil {
-		return disk, collect.Unread(out.Form.ID, err)
+		return disk, session.Unread(out.Form.ID, err)
 	}
 	if disk.Objects != nil && len(disk.Totals) > 0 {
 		return disk, nil
@@ -85,6 +86,6 @@ func (q Query) withOverlookedUsers(objects workload.DiskObjects) workload.DiskOb
 	}
 	place := *q.Place
 	place.Brief, place.OnlyRoot = true, true
-	docker := collect.ReadContainers(q.Session.Isolated(), []*collect.DockerPlace{&place})[0]
+	docker := docker.ReadContainers(q.Session.Isolated(), []*docker.DockerPlace{&place})[0]
 	return dockerobjects.Machine{RuntimeAnswer: docker.RuntimeAnswer}.WithOverlookedUsers(objects)
 }

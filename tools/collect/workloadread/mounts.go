@@ -6,14 +6,17 @@ import (
 	"slices"
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestos"
 	"pvelens/tools/collect/treesearch"
+	"pvelens/tools/collect/vm"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/workload"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -23,7 +26,7 @@ func (q Query) containers() ([]model.Container, error) {
 	}
 	place := *q.Place
 	place.Brief = true
-	answers := collect.Answers(collect.ReadContainers(q.Session, []*collect.DockerPlace{&place}))
+	answers := docker.Answers(docker.ReadContainers(q.Session, []*docker.DockerPlace{&place}))
 	switch {
 	case place.Place.Status == model.PlaceOK:
 		return model.Containers(answers...), nil
@@ -67,16 +70,16 @@ func (q Query) roots(containers []model.Container) (roots workloads.Roots, err e
 	init, vmid := 1, 0
 	switch {
 	case q.isLXC():
-		runtimes, _ := collect.ReadRuntimes(s, place.Machine) // it has just led to the containers
+		runtimes, _ := guestos.ReadRuntimes(s, place.Machine) // it has just led to the containers
 		if init, err = strconv.Atoi(runtimes.First); err != nil || place.Config == nil {
 			return roots, q.errorf(show.Unsupported, "its init process or its configuration was not found")
 		}
 		vmid = place.Guest.VMID
-		snapshot, err = collect.Hear(s, place.Entry, "processes", procfs.Parse)
+		snapshot, err = session.Hear(s, place.Entry, "processes", procfs.Parse)
 	case place.Guest != nil:
-		snapshot, err = collect.ReadVMProcesses(s, place.Entry, place.Guest)
+		snapshot, err = vm.ReadProcesses(s, place.Entry, place.Guest)
 	default:
-		snapshot, err = collect.Hear(s, place.Entry, "host-processes", procfs.Parse)
+		snapshot, err = session.Hear(s, place.Entry, "host-processes", procfs.Parse)
 	}
 	return workloads.RootsOf(init, services.ByContainer(snapshot.Processes)[vmid], containers), err
 }
@@ -98,7 +101,7 @@ func (q Query) readOwners(roots workloads.Roots, containers []model.Container) (
 func (q Query) searchRoots(files owners, pids []int) error {
 	place := q.Place
 	if q.isLXC() {
-		place = collect.NewDockerHost(place.Entry) // its node
+		place = docker.NewDockerHost(place.Entry) // its node
 	}
 	const pidsPerCommand = 100
 	for batch := range slices.Chunk(pids, pidsPerCommand) {
@@ -133,14 +136,14 @@ func (q Query) searchBesideShares(files owners, roots workloads.Roots, container
 	if rest.Omitted == nil {
 		return nil
 	}
-	return collect.Wrapf(rest.Err(), "%s", q.Place.Name())
+	return session.Wrapf(rest.Err(), "%s", q.Place.Name())
 }
 
 // Files returns the directories and configuration files that processes see in the usual places of mounts. For an
 // LXC guest, the PIDs are those of its node. It is empty if the search fails.
 func (q Query) Files(pids []int) map[workload.Location]workload.FileStatus {
 	type key struct{ machine, pids string }
-	files, _ := collect.Once(q.Session, key{q.Place.Place.Subject(""), fmt.Sprint(pids)}, func() (owners, error) {
+	files, _ := session.Once(q.Session, key{q.Place.Place.Subject(""), fmt.Sprint(pids)}, func() (owners, error) {
 		files := owners{}
 		if q.Place.Guest != nil && q.Place.Reach() != nil || q.searchRoots(files, pids) != nil {
 			return nil, nil // what is missing from a part proves nothing

@@ -8,24 +8,26 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // A Query is a question about one machine. Its methods report to Session what they could only read in part.
 type Query struct {
-	Session *collect.Session
+	Session *session.Session
 	// Place is a guest, a Docker host or a node.
-	Place *collect.DockerPlace
+	Place *docker.DockerPlace
 	// Name selects rows, unless it is empty.
 	Name string
 }
 
 // run runs a search. find exits with 1 if a path is missing, so its output must show that it worked.
-func (q Query) run(place *collect.DockerPlace, command string, values ...string) (collect.Output, error) {
-	out, err := collect.RunOn(q.Session, place, command, values...)
+func (q Query) run(place *docker.DockerPlace, command string, values ...string) (session.Output, error) {
+	out, err := docker.RunOn(q.Session, place, command, values...)
 	switch {
 	case err != nil, out.Exit == 0, out.Exit == 1:
 		return out, err
@@ -34,14 +36,14 @@ func (q Query) run(place *collect.DockerPlace, command string, values ...string)
 	case out.Exit == 127:
 		return out, q.unsupported("it lacks the program find or timeout")
 	}
-	return out, cmp.Or(collect.Failure(out), q.errorf(show.Internal, "%s exited with status %d", out.Form.ID, out.Exit))
+	return out, cmp.Or(session.Failure(out), q.errorf(show.Internal, "%s exited with status %d", out.Form.ID, out.Exit))
 }
 
-func (q Query) errorf(code show.Code, format string, args ...any) *collect.Error {
-	return collect.Wrapf(collect.Errorf(code, format, args...), "%s", q.Place.Name())
+func (q Query) errorf(code show.Code, format string, args ...any) *session.Error {
+	return session.Wrapf(session.Errorf(code, format, args...), "%s", q.Place.Name())
 }
 
-func (q Query) unsupported(reason string) *collect.Error {
+func (q Query) unsupported(reason string) *session.Error {
 	return q.errorf(show.Unsupported, "%s", reason).WithCause(show.CauseNotInspectable)
 }
 
@@ -60,7 +62,7 @@ func (q Query) Runtimes() (parse.Runtimes, error) {
 	if err := q.reachRuntime(); err != nil {
 		return parse.Runtimes{}, err
 	}
-	return collect.ReadLogRuntimes(q.Session, q.Place.Entry, q.Place.Guest)
+	return rawlogs.ReadRuntimes(q.Session, q.Place.Entry, q.Place.Guest)
 }
 
 // selected returns the rows that have the query's name, or else those with a name that contains it.

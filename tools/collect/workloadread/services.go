@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/workloads"
 	"pvelens/tools/parse/workload"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -25,7 +25,7 @@ func (q Query) snapshot(sample string) (snapshot workload.Snapshot, stderr []byt
 		return snapshot, nil, err
 	}
 	if snapshot, err = workload.Parse(out.Stdout); err != nil {
-		return snapshot, nil, collect.Wrapf(collect.Unread(out.Form.ID, err), "%s", q.Place.Name())
+		return snapshot, nil, session.Wrapf(session.Unread(out.Form.ID, err), "%s", q.Place.Name())
 	}
 	if snapshot.HasSystemd && len(snapshot.Units) == 0 {
 		q.miss(q.errorf(show.HostUnreachable, "systemd did not answer, so its units are not known"))
@@ -106,7 +106,7 @@ func (q Query) Services() (r workloads.Report, err error) {
 	}
 	r.Services, err = selected(q, "service", slices.Concat(running, stopped, dormant), workloadNames)
 	if err != nil && workloads.HasContainers(snapshot) {
-		unknown := collect.AsError(err)
+		unknown := session.AsError(err)
 		return r, unknown.WithHint("containers are under the topic usage; %s", unknown.Hint)
 	}
 	return r, err
@@ -147,7 +147,7 @@ func (q Query) Schedules() (r workloads.Report, err error) {
 	slices.Reverse(unsearched) // the crontabs of users first
 	caveat := "the program is unknown for " + show.Few(show.Each(unsearched, func(j workloads.Job) string { return show.ID(j.Name) }))
 	if err != nil {
-		unknown := collect.AsError(err)
+		unknown := session.AsError(err)
 		return r, unknown.WithHint("%s; %s", caveat, unknown.Hint)
 	}
 	r.Notes = append(r.Notes, "Other jobs may match: "+caveat+".")

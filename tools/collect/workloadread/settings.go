@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/model"
 	"pvelens/tools/model/dockersettings"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/groups"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -25,7 +26,7 @@ func (q Query) ContainerSettings() ([]settings.Section, error) {
 	}
 	listed, notes, err := parse.DockerPs(out)
 	if err != nil {
-		return nil, collect.Unread("docker ps", err)
+		return nil, session.Unread("docker ps", err)
 	}
 	if len(notes) > 0 {
 		q.miss(q.errorf(show.Internal, "docker ps: %s", notes[0]))
@@ -57,7 +58,7 @@ func (q Query) addSwarmStacks(listed []parse.Container) error {
 		return err
 	}
 	if err := groups.Apply(listed, out); err != nil {
-		return collect.Unread("docker ps", err)
+		return session.Unread("docker ps", err)
 	}
 	return nil
 }
@@ -100,7 +101,7 @@ func (q Query) objects(command string, values ...string) ([]dockersettings.Objec
 	}
 	objects, err := dockersettings.Parse(out)
 	if err != nil {
-		return nil, collect.Unread(command, err)
+		return nil, session.Unread(command, err)
 	}
 	return objects, nil
 }
@@ -127,13 +128,13 @@ func (q Query) docker(command string, values ...string) ([]byte, error) {
 }
 
 // runOnce sends a command to a daemon at most once a call.
-func (q Query) runOnce(command string, values []string) (collect.Output, error) {
+func (q Query) runOnce(command string, values []string) (session.Output, error) {
 	type key struct {
 		machine                    model.Where
 		kind, uid, command, values string
 	}
 	at := q.Place.Place
-	return collect.Once(q.Session, key{at.Where, at.Type, at.UID, command, strings.Join(values, " ")}, func() (collect.Output, error) {
-		return collect.RunOn(q.Session, q.Place, command, values...)
+	return session.Once(q.Session, key{at.Where, at.Type, at.UID, command, strings.Join(values, " ")}, func() (session.Output, error) {
+		return docker.RunOn(q.Session, q.Place, command, values...)
 	})
 }

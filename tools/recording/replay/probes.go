@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // withProbes lets a scenario's script answer probes of private addresses. The backend's pool
 // connects to nothing.
-func withProbes(script string, b *collect.Backend) *collect.Backend {
+func withProbes(script string, b *session.Backend) *session.Backend {
 	if script == "" {
 		return b
 	}

@@ -15,20 +15,20 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
 
 // Backend asks the machines of a scenario, which it adds to the profile. spoil may change
 // what one says, or take its time; nil leaves all as it is.
-func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, spoil fixtures.Spoil) *collect.Backend {
+func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, spoil fixtures.Spoil) *session.Backend {
 	backend, _ := BackendAndPool(sc, p, audit, spoil)
 	return backend
 }
 
 // BackendAndPool is [Backend] for a test that puts another pool in front of the scenario's.
-func BackendAndPool(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, spoil fixtures.Spoil) (*collect.Backend, *transport.Pool) {
+func BackendAndPool(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, spoil fixtures.Spoil) (*session.Backend, *transport.Pool) {
 	p.Become = cmp.Or(p.Become, string(allowlist.AsIs))
 	p.Logs.All = p.Logs.All || sc.Logs
 	if declared, err := profiles.ParseDHCPRanges(sc.DHCP, nil); err == nil {
@@ -70,9 +70,9 @@ func BackendAndPool(sc fixtures.Scenario, p *profiles.Profile, audit *transport.
 		return transport.Result{Stdout: a.Stdout, Stderr: a.Stderr, Exit: a.Exit, HostKey: m.Name}, nil
 	}
 	pool := transport.New(transport.Options{Audit: audit, Answer: answer})
-	return withProbes(sc.Probes, &collect.Backend{
+	return withProbes(sc.Probes, &session.Backend{
 		Profile: p, Source: "replay", Baseline: sc.Baseline, Now: func() time.Time { return sc.Clock },
-		Connections: collect.ConnectionsOf(pool),
+		Connections: session.ConnectionsOf(pool),
 		Host: func(_ context.Context, name string, role allowlist.Role) (*transport.Host, error) {
 			return &transport.Host{
 				Target: targets[name], Role: role, ConnectTimeout: p.ConnectTimeout,

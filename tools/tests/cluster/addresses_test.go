@@ -12,16 +12,16 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
 )
 
-func addressEnv(t *testing.T, neighbours string) *collect.Env {
+func addressEnv(t *testing.T, neighbours string) *session.Env {
 	t.Helper()
 	env := collecttest.Replay(t, harness.OneNode(neighbours), fixtures.Options{})
 	_, p := collecttest.Behind(t, env)
@@ -55,7 +55,7 @@ func TestCheckIPAvailability(t *testing.T) {
 func TestAddressesOutsideAreNeverAsked(t *testing.T) {
 	env := addressEnv(t, `[]`)
 	for _, a := range []string{"10.21.0.9", "192.168.1.1", "fd00::9", "224.0.0.1", "127.0.0.1", "0.0.0.0", "fe80::1", "10.20.0.09", "10.20.0", "x", ""} {
-		if _, err := harness.Call(t, env, "check_ip_availability", `{"address":"`+a+`"}`); err == nil || collect.AsError(err).Code != show.InvalidArgument {
+		if _, err := harness.Call(t, env, "check_ip_availability", `{"address":"`+a+`"}`); err == nil || session.AsError(err).Code != show.InvalidArgument {
 			t.Errorf("%s: %v", a, err)
 		}
 	}
@@ -65,7 +65,7 @@ func TestAddressesOutsideAreNeverAsked(t *testing.T) {
 	}
 	p.PermittedNetworks = nil
 	for tool, args := range map[string]string{"check_ip_availability": `{"address":"10.20.0.9"}`, "find_free_address": `{}`, "list_addresses": `{}`} {
-		if _, err := harness.Call(t, env, tool, args); err == nil || !strings.Contains(collect.AsError(err).Hint, `[profiles.test], add the line: permitted_networks = ["10.20.0.0/24"]`) {
+		if _, err := harness.Call(t, env, tool, args); err == nil || !strings.Contains(session.AsError(err).Hint, `[profiles.test], add the line: permitted_networks = ["10.20.0.0/24"]`) {
 			t.Errorf("%s without permitted networks: %v", tool, err)
 		}
 	}
@@ -126,7 +126,7 @@ func TestFindFreeAddress(t *testing.T) {
 		t.Errorf("the one permitted network is not the default: %s", r.Network)
 	}
 	for _, args := range []string{`{"network":"10.0.0.0/8"}`, `{"network":"10.20.0.0/24","count":17}`, `{"network":"x"}`, `{"network":"10.20.0.0/24","after":"10.21.0.1"}`} {
-		if _, err := harness.Call(t, env, "find_free_address", args); err == nil || collect.AsError(err).Code != show.InvalidArgument {
+		if _, err := harness.Call(t, env, "find_free_address", args); err == nil || session.AsError(err).Code != show.InvalidArgument {
 			t.Errorf("%s: %v", args, err)
 		}
 	}

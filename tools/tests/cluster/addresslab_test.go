@@ -15,7 +15,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -76,7 +76,7 @@ func (l *addressLab) stop(vmids ...int) {
 	l.now = l.now.Add(72 * time.Hour)
 }
 
-func (l *addressLab) env() *collect.Env {
+func (l *addressLab) env() *session.Env {
 	const pve = "pve1/root/etc/pve/"
 	files := map[string]string{"now": l.now.Format(time.RFC3339) + "\n"}
 	files[pve+".rrd"] = fmt.Sprintf("pve2-node/pve1:8640000::%d:0.3:2:0.1:0:25276026880:1059790848:0:0:270553174016:22279991296:0:0\n", l.now.Unix())

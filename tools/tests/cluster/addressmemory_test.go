@@ -8,8 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/find"
 	"pvelens/tools/topics/guests"
@@ -105,8 +106,8 @@ func TestConcurrentCallsLoseNoAddress(t *testing.T) {
 		nic := fmt.Sprintf("net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:%d,ip=dhcp", vmid-100)
 		l.guests[vmid] = &addressGuest{"lxc", "worker", "running", nic, addresses[len(addresses)-1], ""}
 	}
-	envs := collect.By(vmids, func(int) *collect.Env { return l.env() })
-	collect.Parallel(vmids, func(_, vmid int) {
+	envs := concurrent.By(vmids, func(int) *session.Env { return l.env() })
+	concurrent.Parallel(vmids, func(_, vmid int) {
 		if _, err := guests.GuestsTool.Call(t.Context(), envs[vmid], fmt.Appendf(nil, `{"text":"%d"}`, vmid)); err != nil {
 			t.Error(err)
 		}

@@ -14,8 +14,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -198,11 +198,11 @@ func TestProbesAreCounted(t *testing.T) {
 	p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
 	for range 5 {
 		r := harness.MustCall[*addresses.FreeList](t, env, "find_free_address", `{"network":"10.20.0.0/24","after":"10.20.0.140","count":16}`)
-		if len(r.Free) != 0 || len(r.Items) > collect.MaxProbes {
+		if len(r.Free) != 0 || len(r.Items) > session.MaxProbes {
 			t.Fatalf("free %v of %d", r.Free, len(r.Items))
 		}
 	}
-	if n := harness.CommandCounts(t, env)["ping"]; n != collect.ProbesPerMinute {
+	if n := harness.CommandCounts(t, env)["ping"]; n != session.ProbesPerMinute {
 		t.Errorf("%d probes", n)
 	}
 }

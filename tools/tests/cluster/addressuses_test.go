@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -150,8 +151,8 @@ func TestTheNetworksOfGuestsAreOffered(t *testing.T) {
 	l := newAddressLab(t)
 	l.addRoutedVLAN("nesting=1")
 	l.guests[120].config += "\nnet1: name=eth1,bridge=vmbr1,ip=203.0.113.5/24\nnet2: name=eth2,bridge=vmbr0,ip=10.0.0.9/16"
-	harness.InSession(t, l.env(), func(s *collect.Session) error {
-		if got := fmt.Sprint(collect.ReadOwnNetworks(s)); got != "[10.0.0.0/24 10.0.20.0/24]" {
+	harness.InSession(t, l.env(), func(s *session.Session) error {
+		if got := fmt.Sprint(networks.ReadOwn(s)); got != "[10.0.0.0/24 10.0.20.0/24]" {
 			t.Error(got)
 		}
 		return nil

@@ -8,8 +8,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -102,7 +102,7 @@ func TestConfigAuditFilters(t *testing.T) {
 	if a := harness.MustCall[*judge.Audit](t, env, "config_audit", `{"code":"mac_duplicate"}`); a.Total != 1 || a.Items[0].Subject != "guest/302" {
 		t.Errorf("got %+v", a.Items)
 	}
-	if _, err := harness.Call(t, env, "config_audit", `{"code":"NO_SUCH"}`); err == nil || collect.AsError(err).Code != show.InvalidArgument {
+	if _, err := harness.Call(t, env, "config_audit", `{"code":"NO_SUCH"}`); err == nil || session.AsError(err).Code != show.InvalidArgument {
 		t.Errorf("an unknown code: got %v", err)
 	}
 }

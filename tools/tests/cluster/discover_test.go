@@ -12,7 +12,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/setup"
@@ -31,7 +31,7 @@ func TestANodeThatLiesOfItsMembers(t *testing.T) {
 	sc.Machines = append(slices.Clone(sc.Machines), stranger.Machines[0])
 	env := collecttest.Replay(t, sc, fixtures.Options{})
 	asked := map[string]bool{}
-	d, err := setup.Discover(t.Context(), []string{liar.Name}, asReported, func(nodes []string) (*collect.Backend, error) {
+	d, err := setup.Discover(t.Context(), []string{liar.Name}, asReported, func(nodes []string) (*session.Backend, error) {
 		for _, n := range nodes {
 			asked[n] = true
 		}
@@ -60,7 +60,7 @@ func TestDiscoverKeepsWhoIsSilent(t *testing.T) {
 	sc.Machines = append(slices.Clone(sc.Machines), other.Machines[0])
 	silent := other.Machines[0].Name
 	env := collecttest.Replay(t, sc, harness.WithFault(harness.TimedOut, silent, "members", "state"))
-	d, err := setup.Discover(t.Context(), []string{sc.Machines[0].Name, silent}, asReported, func(nodes []string) (*collect.Backend, error) { return env.Open("") })
+	d, err := setup.Discover(t.Context(), []string{sc.Machines[0].Name, silent}, asReported, func(nodes []string) (*session.Backend, error) { return env.Open("") })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestDiscoverKeepsWhoIsSilent(t *testing.T) {
 func TestDiscoverLeavesOutWhatIsNoHost(t *testing.T) {
 	sc := harness.Recorded("pve8-single")
 	env, node := collecttest.Replay(t, sc, fixtures.Options{}), sc.Machines[0].Name
-	d, err := setup.Discover(t.Context(), []string{node, "pvee.invalid"}, asReported, func(nodes []string) (*collect.Backend, error) {
+	d, err := setup.Discover(t.Context(), []string{node, "pvee.invalid"}, asReported, func(nodes []string) (*session.Backend, error) {
 		b, err := openFor(env, nodes)
 		if err == nil {
 			host := b.Host
@@ -95,7 +95,7 @@ func TestDiscoverLeavesOutWhatIsNoHost(t *testing.T) {
 }
 
 // openFor opens env's backend with other nodes in its profile.
-func openFor(env *collect.Env, nodes []string) (*collect.Backend, error) {
+func openFor(env *session.Env, nodes []string) (*session.Backend, error) {
 	b, err := env.Open("")
 	if err != nil {
 		return nil, err

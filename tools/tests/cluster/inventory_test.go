@@ -15,8 +15,8 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -53,7 +53,7 @@ func TestAnAmbiguousGuestIsNeverChosen(t *testing.T) {
 	env := collecttest.Replay(t, lab(), fixtures.Options{})
 	for _, guest := range []string{`101`, `"101"`, `"web"`, `"WEB"`} {
 		_, err := harness.Call(t, env, "get_guest_config", `{"guest":`+guest+`}`)
-		if err == nil || collect.AsError(err).Code != show.Ambiguous || !strings.Contains(err.Error(), "101 (web) in lab") || !strings.Contains(collect.AsError(err).Hint, "lab/101") {
+		if err == nil || session.AsError(err).Code != show.Ambiguous || !strings.Contains(err.Error(), "101 (web) in lab") || !strings.Contains(session.AsError(err).Hint, "lab/101") {
 			t.Errorf("guest %s: %v", guest, err)
 		}
 	}
@@ -118,7 +118,7 @@ func TestGarbageIsAnErrorNotAnAnswer(t *testing.T) {
 			t.Errorf("%s: %s", name, b)
 			continue
 		}
-		if e := collect.AsError(err); e.Code != show.Internal && e.Code != show.NotFound || strings.Contains(e.Message, "garbage") {
+		if e := session.AsError(err); e.Code != show.Internal && e.Code != show.NotFound || strings.Contains(e.Message, "garbage") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/guests"
@@ -30,7 +30,7 @@ func TestACorrectedSSHConfigCounts(t *testing.T) {
 		target.Port, wrong.Target = 9999, &target
 		return &wrong, nil
 	}
-	if _, err := harness.Call(t, env, "list_guests", `{}`); err == nil || collect.AsError(err).Code != "HOST_UNREACHABLE" {
+	if _, err := harness.Call(t, env, "list_guests", `{}`); err == nil || session.AsError(err).Code != "HOST_UNREACHABLE" {
 		t.Fatalf("with a wrong port: %v", err)
 	}
 	b.Host = right

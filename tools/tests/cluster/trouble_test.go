@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -137,7 +137,7 @@ func TestNamesThatDoNotExist(t *testing.T) {
 		{"guest_health_summary", `{"guest":5}`, "INVALID_ARGUMENT"},
 	} {
 		_, err := harness.Call(t, env, c.tool, c.args)
-		if err == nil || string(collect.AsError(err).Code) != c.want {
+		if err == nil || string(session.AsError(err).Code) != c.want {
 			t.Errorf("%s %s: got %v, want %s", c.tool, c.args, err, c.want)
 		}
 	}

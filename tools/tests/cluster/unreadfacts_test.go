@@ -8,7 +8,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/backups"
@@ -45,7 +45,7 @@ func TestUnreadUpdatesOfOneGuestAreIncomplete(t *testing.T) {
 func TestSudoRefusalNamesTheProgram(t *testing.T) {
 	refusal := transport.Result{Exit: 1, Stderr: []byte("sudo: a password is required\n")}
 	for command, program := range map[string]string{"backups": "/usr/bin/prlimit", "lxc-list": "/usr/sbin/pct"} {
-		err := collect.SudoTrouble(collect.Output{Result: refusal, Form: allowlist.ByID(command), Become: allowlist.Sudo})
+		err := session.SudoTrouble(session.Output{Result: refusal, Form: allowlist.ByID(command), Become: allowlist.Sudo})
 		if !strings.Contains(err.Hint, "allow "+program+" in sudoers") {
 			t.Errorf("%s: %s", command, err.Hint)
 		}

@@ -12,8 +12,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording/replay"
+	"pvelens/tools/session"
 	"pvelens/transport"
 )
 
@@ -43,7 +43,7 @@ type Seen struct {
 }
 
 // Replay returns an Env that asks a scenario. The clock is the scenario's.
-func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *collect.Env {
+func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *session.Env {
 	t.Helper()
 	c := &Cluster{
 		audit: transport.MemoryAudit(),
@@ -63,7 +63,7 @@ func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *collect.Env
 		return a
 	})
 	c.Pool = pool
-	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }, Version: "test"}
+	env := &session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }, Version: "test"}
 	replays.Store(env, c)
 	// A finished test keeps its cleanups, but OnceFunc releases the cluster after the call.
 	t.Cleanup(sync.OnceFunc(func() {
@@ -75,7 +75,7 @@ func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *collect.Env
 
 // Behind returns the cluster and the profile of an Env that Replay made. The
 // profile may be changed before the first call.
-func Behind(t testing.TB, env *collect.Env) (*Cluster, *profiles.Profile) {
+func Behind(t testing.TB, env *session.Env) (*Cluster, *profiles.Profile) {
 	t.Helper()
 	v, ok := replays.Load(env)
 	if !ok {
@@ -93,7 +93,7 @@ func (c *Cluster) Seen() []Seen {
 }
 
 // AuditLines returns what an Env that Replay made has noted so far.
-func AuditLines(t testing.TB, env *collect.Env) []transport.AuditLine {
+func AuditLines(t testing.TB, env *session.Env) []transport.AuditLine {
 	t.Helper()
 	c, _ := Behind(t, env)
 	return c.audit.Lines()

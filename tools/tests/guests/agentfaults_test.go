@@ -12,7 +12,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -36,7 +36,7 @@ const requestTakes = 2 * time.Second
 type servedVM struct {
 	*harness.VMHomelab
 	t   *testing.T
-	env *collect.Env
+	env *session.Env
 
 	mu   sync.Mutex
 	node fixtures.Source

@@ -8,7 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/recording"
 	"pvelens/tools/tests/harness"
@@ -153,7 +153,7 @@ func TestAFollowUpDoesNotQueryADockerThatHasStopped(t *testing.T) {
 
 func TestCallsAtOnceShareTheirRequests(t *testing.T) {
 	withServedVM(t, harness.NewVMHomelab(1), func(vm *servedVM) {
-		collect.Together(vm.expectAllListed, vm.expectAllListed, vm.expectAllListed)
+		concurrent.Together(vm.expectAllListed, vm.expectAllListed, vm.expectAllListed)
 		vm.expectSent("qemu-survey", "qemu-docker-inspect")
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/transport"
@@ -21,7 +21,7 @@ func TestOnlyARecordingRepeatsWhatBusyBoxRejects(t *testing.T) {
 			t.Fatal(err)
 		}
 		if isRecording {
-			fleet.Via = func(_ *transport.Host, _ allowlist.Command, send collect.Send) (transport.Result, error) {
+			fleet.Via = func(_ *transport.Host, _ allowlist.Command, send session.Send) (transport.Result, error) {
 				return send()
 			}
 		}

@@ -11,9 +11,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -38,7 +38,7 @@ func describedServices(t *testing.T, document string) map[string]describedServic
 	return file.Services
 }
 
-func describe(t *testing.T, env *collect.Env, subject string) *settings.Result {
+func describe(t *testing.T, env *session.Env, subject string) *settings.Result {
 	t.Helper()
 	return harness.MustCall[*settings.Result](t, env, "get_settings", fmt.Sprintf(`{"topic":"compose","subject":%q}`, subject))
 }
@@ -100,7 +100,7 @@ func TestComposeMasksSecretsThatSpanAColon(t *testing.T) {
 }
 
 // ordinaryContainers each have a bind mount, and every third has a port and a route.
-func ordinaryContainers(t *testing.T, count, perStack int) *collect.Env {
+func ordinaryContainers(t *testing.T, count, perStack int) *session.Env {
 	g := harness.BehindTraefik()
 	g.Containers = nil
 	for i := range count {
@@ -148,7 +148,7 @@ func TestEveryPageOfALargeStackIsYAML(t *testing.T) {
 	}
 }
 
-func behindVPN(t *testing.T) *collect.Env {
+func behindVPN(t *testing.T) *session.Env {
 	g := harness.BehindNginx()
 	g.Add(harness.Container{Name: "vpn", Project: "fetch", Network: "edge", Exposed: 80})
 	g.Add(harness.Container{Name: "client", Project: "fetch", Network: "container:vpn", Exposed: 81})
@@ -169,7 +169,7 @@ func TestComposeSubjects(t *testing.T) {
 		}
 	}
 	for tool, arguments := range map[string]string{"get_settings": `{"topic":"compose","subject":"103/old"}`, "inspect_compose_stack": `{"project":"old"}`} {
-		if _, err := harness.Call(t, env, tool, arguments); err == nil || !strings.Contains(collect.AsError(err).Hint, "only while it has its files") {
+		if _, err := harness.Call(t, env, tool, arguments); err == nil || !strings.Contains(session.AsError(err).Hint, "only while it has its files") {
 			t.Errorf("%s: %v", tool, err)
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/containers"
 	"pvelens/tools/topics/updates"
@@ -18,7 +18,7 @@ func TestAnUnseenRootlessStackHintsAtItsDaemon(t *testing.T) {
 	env := newRootlessLab(t, "qemu").Env(t)
 	for name, want := range map[string]string{"wiki@carol": "that user's docker.service", "shop@bob": "docker compose down"} {
 		for tool, args := range map[string]string{"get_settings": `{"topic":"compose","subject":%q}`, "inspect_compose_stack": `{"project":%q}`} {
-			if _, err := harness.Call(t, env, tool, fmt.Sprintf(args, name)); err == nil || !strings.Contains(collect.AsError(err).Hint, want) {
+			if _, err := harness.Call(t, env, tool, fmt.Sprintf(args, name)); err == nil || !strings.Contains(session.AsError(err).Hint, want) {
 				t.Errorf("%s %s: %#v", tool, name, err)
 			}
 		}
@@ -28,7 +28,7 @@ func TestAnUnseenRootlessStackHintsAtItsDaemon(t *testing.T) {
 func TestAnUnseenStackHintsAtADockerThatIsStopped(t *testing.T) {
 	env := harness.ScenarioEnv(t, scenarios.Cluster(t, "address-docker-stopped"))
 	_, err := harness.Call(t, env, "get_settings", `{"topic":"compose","subject":"immich"}`)
-	if err == nil || !strings.Contains(collect.AsError(err).Hint, "Docker is not running in ") {
+	if err == nil || !strings.Contains(session.AsError(err).Hint, "Docker is not running in ") {
 		t.Errorf("%#v", err)
 	}
 }

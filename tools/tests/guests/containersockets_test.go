@@ -13,8 +13,10 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -25,11 +27,11 @@ func surveyHosts(t *testing.T, sc fixtures.Scenario, o fixtures.Options) (map[st
 	t.Helper()
 	env := collecttest.Replay(t, sc, o)
 	hosts := map[string]services.Host{}
-	harness.InSession(t, env, func(s *collect.Session) (err error) {
+	harness.InSession(t, env, func(s *session.Session) (err error) {
 		s.Whole = true
-		var inv *collect.Inventory
+		var inv *inventory.Inventory
 		if len(s.Nodes) > 0 {
-			if inv, err = collect.ReadInventory(s, collect.NeedConfigs|collect.NeedLive); err != nil {
+			if inv, err = collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedLive); err != nil {
 				return err
 			}
 		}

@@ -17,10 +17,12 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/recent"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/services"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/containers"
@@ -52,7 +54,7 @@ func mountDeadShare(t *testing.T, directory string) {
 var fileSearch = regexp.MustCompile(`-(changed-files|busybox-changes|mount-owners|mount-points|trees)$|qemu-system-files`)
 
 // searchingHere runs the searches of every machine of a scenario on the test's own files.
-func searchingHere(t *testing.T, sc fixtures.Scenario, route testbed.Route) *collect.Env {
+func searchingHere(t *testing.T, sc fixtures.Scenario, route testbed.Route) *session.Env {
 	var first sync.Once
 	return collecttest.Replay(t, sc, fixtures.Options{Spoil: func(ctx context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if !fileSearch.MatchString(c.ID()) {
@@ -90,7 +92,7 @@ func TestADeadShareHidesOnlyItsDirectory(t *testing.T) {
 	var waiting sync.WaitGroup // each case mostly waits for time limits
 	defer waiting.Wait()
 	for _, route := range routes {
-		run := func(name string, sc fixtures.Scenario, subject string, check func(*testing.T, *collect.Env, string)) {
+		run := func(name string, sc fixtures.Scenario, subject string, check func(*testing.T, *session.Env, string)) {
 			waiting.Go(func() {
 				t.Run(fmt.Sprint(name, " ", subject, " ", route), func(t *testing.T) { check(t, searchingHere(t, sc, route), subject) })
 			})
@@ -105,11 +107,11 @@ func TestADeadShareHidesOnlyItsDirectory(t *testing.T) {
 	}
 }
 
-func mountOwners(t *testing.T, env *collect.Env, guest string) *containers.WorkloadList {
+func mountOwners(t *testing.T, env *session.Env, guest string) *containers.WorkloadList {
 	return harness.MustCall[*containers.WorkloadList](t, env, "list_workloads", `{"subject":"`+guest+`","topic":"mount_owners"}`)
 }
 
-func checkOwnersBesideShares(t *testing.T, env *collect.Env, guest string) {
+func checkOwnersBesideShares(t *testing.T, env *session.Env, guest string) {
 	list, known := mountOwners(t, env, guest), 0
 	for _, m := range list.Mounts {
 		isLocal := strings.HasPrefix(m.Source, "/opt/") || strings.HasPrefix(m.Source, "/var/lib/")
@@ -127,11 +129,11 @@ func checkOwnersBesideShares(t *testing.T, env *collect.Env, guest string) {
 	}
 }
 
-func checkChangesBesideShares(t *testing.T, env *collect.Env, subject string) {
+func checkChangesBesideShares(t *testing.T, env *session.Env, subject string) {
 	var history recent.History
-	harness.InSession(t, env, func(s *collect.Session) error {
+	harness.InSession(t, env, func(s *session.Session) error {
 		s.Whole = true
-		inv, _ := collect.ReadInventory(s, collect.NeedConfigs) // nil without nodes
+		inv, _ := collect.ReadInventory(s, inventory.NeedConfigs) // nil without nodes
 		hosts := survey.All(s, inv, nil)
 		s.Judged = time.Now()
 		history = recent.Read(s, inv, hosts[slices.IndexFunc(hosts, func(h services.Host) bool { return strings.HasPrefix(h.Subject, subject) })])

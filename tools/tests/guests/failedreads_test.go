@@ -9,7 +9,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -29,7 +29,7 @@ func TestFailedReadMakesResultIncomplete(t *testing.T) {
 	homelab.Failing = "https://wiki.example.org"
 	scenario := homelab.Scenario(t)
 	history := t.TempDir() // records that the VM has an agent
-	replay := func(options fixtures.Options) *collect.Env {
+	replay := func(options fixtures.Options) *session.Env {
 		env := collecttest.Replay(t, scenario, options)
 		backend, err := env.Open("")
 		if err != nil {

@@ -14,8 +14,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -67,7 +67,7 @@ func TestLogsOfATaskThatRecentTasksNames(t *testing.T) {
 		"UPID:pve1": show.InvalidArgument, "UPID:pve1:00000001:00000001:692B0E10:vzdump::root@pam!ci:": show.NotFound,
 		"UPID:pve9:00000001:00000001:692B0E10:vzdump:": show.NotFound, "UPID:pve1:00000001:00000001:692B0E10:vncshell::root@pam:": show.Refused,
 	} {
-		if _, err := harness.Call(t, env, "get_logs", harness.SubjectArgs(upid)); err == nil || collect.AsError(err).Code != want {
+		if _, err := harness.Call(t, env, "get_logs", harness.SubjectArgs(upid)); err == nil || session.AsError(err).Code != want {
 			t.Errorf("%s: %v", upid, err)
 		}
 	}
@@ -104,7 +104,7 @@ func TestLogsSayWhyTheyAreRefused(t *testing.T) {
 		env := harness.WithLogs(t, fixtures.Homelab(), harness.LogReplies{"lxc-journal": gate, "lxc-log-files": gate})
 		_, profile := collecttest.Behind(t, env)
 		change(profile)
-		if _, err := harness.Call(t, env, "get_logs", harness.SubjectArgs("113")); err == nil || collect.AsError(err).Code != show.Refused || !strings.Contains(err.Error(), want) {
+		if _, err := harness.Call(t, env, "get_logs", harness.SubjectArgs("113")); err == nil || session.AsError(err).Code != show.Refused || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %s: %v", want, err)
 		}
 		if sent := harness.CommandCounts(t, env); want == "logs = true" && len(sent) > 0 {
@@ -204,7 +204,7 @@ func TestLogsAreSelectedOnTheClient(t *testing.T) {
 		t.Errorf("a digest of two lines: %s %+v", r.InShort, r.Items)
 	}
 	for _, args := range []string{`"since":"soon"`, `"until":"never"`, `"since":"today","until":"2026-11-01"`, `"lines":0`, `"grep":"password=a\u001b"`} {
-		if _, err := harness.Call(t, env, "get_logs", `{"subject":"113",`+args+`}`); err == nil || collect.AsError(err).Code != show.InvalidArgument {
+		if _, err := harness.Call(t, env, "get_logs", `{"subject":"113",`+args+`}`); err == nil || session.AsError(err).Code != show.InvalidArgument {
 			t.Errorf("%s: %v", args, err)
 		}
 	}

@@ -12,10 +12,13 @@ import (
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/probe"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -110,7 +113,7 @@ func (g listedGuest) spoil(_ context.Context, machine string, c allowlist.Comman
 	return a
 }
 
-func (g listedGuest) env(t *testing.T) *collect.Env {
+func (g listedGuest) env(t *testing.T) *session.Env {
 	sc := g.scenario(t)
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: g.spoil})
 	b, _ := env.Open("") // a replay always opens
@@ -126,7 +129,7 @@ func (g listedGuest) env(t *testing.T) *collect.Env {
 }
 
 // placesOfWiki returns the subject of each machine that lists the container wiki.
-func placesOfWiki(t *testing.T, env *collect.Env, args string) string {
+func placesOfWiki(t *testing.T, env *session.Env, args string) string {
 	t.Helper()
 	var subjects []string
 	for _, c := range harness.MustCall[*containers.ContainerList](t, env, "list_guest_containers", args).Items {
@@ -139,7 +142,7 @@ func placesOfWiki(t *testing.T, env *collect.Env, args string) string {
 }
 
 // receivers returns the machines that were sent some commands.
-func receivers(t *testing.T, env *collect.Env, counts func(allowlist.Command) bool) string {
+func receivers(t *testing.T, env *session.Env, counts func(allowlist.Command) bool) string {
 	cluster, _ := collecttest.Behind(t, env)
 	var machines []string
 	for _, seen := range cluster.Seen() {
@@ -308,10 +311,10 @@ func TestAMergedHostStaysExcludedFromProbes(t *testing.T) {
 	env := listedGuest{}.env(t)
 	_, profile := collecttest.Behind(t, env)
 	profile.ProbeExclude = []string{"host/apps"}
-	harness.InSession(t, env, func(s *collect.Session) error {
-		inv, err := collect.ReadInventory(s, collect.NeedConfigs)
+	harness.InSession(t, env, func(s *session.Session) error {
+		inv, err := collect.ReadInventory(s, inventory.NeedConfigs)
 		for machine, want := range map[string]bool{"guest/102": true, "guest/103": false} {
-			if got := collect.IsProbeExcluded(s, inv, probe.Request{Machine: machine}); got != want {
+			if got := probes.IsExcluded(s, inv, probe.Request{Machine: machine}); got != want {
 				t.Errorf("%s excluded: %t", machine, got)
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -20,13 +20,13 @@ import (
 	"pvelens/transport"
 )
 
-func withRegistries(env *collect.Env, script string) *collect.Env {
+func withRegistries(env *session.Env, script string) *session.Env {
 	backend, _ := env.Open("") // a replay always opens
 	backend.Registries, backend.Profile.Registries = script, true
 	return env
 }
 
-func demoWithRegistries(t *testing.T, o fixtures.Options) *collect.Env {
+func demoWithRegistries(t *testing.T, o fixtures.Options) *session.Env {
 	return withRegistries(collecttest.Replay(t, fixtures.HomelabOnline(), o), fixtures.DemoRegistries())
 }
 
@@ -64,24 +64,24 @@ func TestImageUpdatesOfAHomelab(t *testing.T) {
 func TestRegistriesNeedTheOwnersPermission(t *testing.T) {
 	t.Parallel()
 	const asked, notAsked = "outdated", "registries were not asked"
-	off := func(b *collect.Backend) { b.Profile.Registries = false }
-	edited := func(p profiles.Profile, err error) func(*collect.Backend) {
-		return func(b *collect.Backend) { b.Reload = func() (*profiles.Profile, error) { return &p, err } }
+	off := func(b *session.Backend) { b.Profile.Registries = false }
+	edited := func(p profiles.Profile, err error) func(*session.Backend) {
+		return func(b *session.Backend) { b.Reload = func() (*profiles.Profile, error) { return &p, err } }
 	}
 	for name, c := range map[string]struct {
 		flag   *bool
-		change func(*collect.Backend)
+		change func(*session.Backend)
 		want   string
 	}{
 		"by default":      {nil, off, notAsked},
 		"with the flag":   {new(true), off, asked},
-		"the flag is off": {new(false), func(*collect.Backend) {}, notAsked},
+		"the flag is off": {new(false), func(*session.Backend) {}, notAsked},
 		"withdrawn":       {nil, edited(profiles.Profile{}, nil), notAsked},
 		"a broken file":   {new(true), edited(profiles.Profile{}, errors.New("bad")), notAsked},
 		"newly excluded":  {new(true), edited(profiles.Profile{RegistriesExclude: []string{"grafana/*"}}, nil), "registries_exclude"},
-		"a replay":        {new(true), func(b *collect.Backend) { b.Source, b.Registries = "replay", "" }, notAsked},
-		"while recording": {nil, func(b *collect.Backend) {
-			b.Via = func(_ *transport.Host, _ allowlist.Command, send collect.Send) (transport.Result, error) {
+		"a replay":        {new(true), func(b *session.Backend) { b.Source, b.Registries = "replay", "" }, notAsked},
+		"while recording": {nil, func(b *session.Backend) {
+			b.Via = func(_ *transport.Host, _ allowlist.Command, send session.Send) (transport.Result, error) {
 				return send()
 			}
 		}, notAsked},

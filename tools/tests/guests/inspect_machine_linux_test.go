@@ -14,10 +14,10 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse/machine"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -91,7 +91,7 @@ func nativeJSON[T any](t *testing.T, script string) (value T) {
 
 // realFactsEnv is the demo cluster, whose facts come from the real programs on a search path. It
 // fails the test if one of them prints a secret.
-func realFactsEnv(t *testing.T, path string, asGuest bool) *collect.Env {
+func realFactsEnv(t *testing.T, path string, asGuest bool) *session.Env {
 	commands := strings.Fields("addresses routes mounts node-network node-logs firewall-config package-states " +
 		"lxc-kernel-tables qemu-kernel-tables lxc-package-versions qemu-package-versions lxc-ip-forwarding qemu-ip-forwarding")
 	run := func(ctx context.Context, _ string, c allowlist.Command, recorded fixtures.Answer) fixtures.Answer {

@@ -8,8 +8,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/model/facts"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -17,7 +17,7 @@ import (
 )
 
 // inspected returns all rows of a topic, which must be complete.
-func inspected(t *testing.T, env *collect.Env, subject string, topic facts.Topic) facts.Machine {
+func inspected(t *testing.T, env *session.Env, subject string, topic facts.Topic) facts.Machine {
 	t.Helper()
 	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", fmt.Sprintf(`{"subject":%q,"topic":%q,"detail":"detailed"}`, subject, topic))
 	if !r.Complete {
@@ -99,7 +99,7 @@ func TestInspectionAdmitsEveryFailedSource(t *testing.T) {
 			env := collecttest.Replay(t, cluster, harness.WithFault(harness.TimedOut, "", command))
 			answer, err := harness.Call(t, env, "inspect_machine", args)
 			if err != nil {
-				if collect.AsError(err).Code == show.NotFound {
+				if session.AsError(err).Code == show.NotFound {
 					t.Errorf("%s without %s: %v", scenario, command, err)
 				}
 			} else if r := answer.(*facts.Result); r.InShort != whole.InShort && (r.Complete || !slices.ContainsFunc(r.Machines, isPartlyRead)) {

@@ -14,8 +14,8 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -89,12 +89,12 @@ func (l *lanLab) scenario() fixtures.Scenario {
 	return l.guest.Scenario(l.t)
 }
 
-func (l *lanLab) env() *collect.Env {
+func (l *lanLab) env() *session.Env {
 	l.ago -= time.Minute
 	return liveOnLAN(l.t, l.scenario(), l.history, l.ago)
 }
 
-func liveOnLAN(t *testing.T, lab fixtures.Scenario, history string, ago time.Duration) *collect.Env {
+func liveOnLAN(t *testing.T, lab fixtures.Scenario, history string, ago time.Duration) *session.Env {
 	env := harness.WithHistoryAt(t, lab, history, ago)
 	_, profile := collecttest.Behind(t, env)
 	profile.PermittedNetworks = show.Each([]string{"10.20.0.0/24", "10.77.0.0/24"}, netip.MustParsePrefix)
@@ -102,7 +102,7 @@ func liveOnLAN(t *testing.T, lab fixtures.Scenario, history string, ago time.Dur
 }
 
 // wantOnScreen calls a tool, whose screen must have all the texts, and none of those that begin with "!".
-func wantOnScreen(t *testing.T, env *collect.Env, tool, args string, texts ...string) show.Tabler {
+func wantOnScreen(t *testing.T, env *session.Env, tool, args string, texts ...string) show.Tabler {
 	t.Helper()
 	result, err := harness.Call(t, env, tool, args)
 	if err != nil {
@@ -121,7 +121,7 @@ func wantOnScreen(t *testing.T, env *collect.Env, tool, args string, texts ...st
 }
 
 // wantOneThing asks every view about the container pihole, which has an address and a site in a machine.
-func wantOneThing(t *testing.T, env func() *collect.Env, machine, address, site string) {
+func wantOneThing(t *testing.T, env func() *session.Env, machine, address, site string) {
 	t.Helper()
 	wantOnScreen(t, env(), "check_ip_availability", fmt.Sprintf(`{"address":%q}`, address), "is in use: container pihole in ", "!in the profile")
 	wantOnScreen(t, env(), "list_guest_containers", `{"name":"pihole"}`, address+":80 "+address+":53/udp", "!4711")
@@ -176,7 +176,7 @@ func TestAContainerOnTheLANIsOneThing(t *testing.T) {
 	t.Run("macvlan in a real VM", func(t *testing.T) {
 		t.Parallel()
 		lab, history := scenarios.Cluster(t, "usual-homelab"), t.TempDir()
-		wantOneThing(t, func() *collect.Env { return liveOnLAN(t, lab, history, 0) }, "110", "10.77.0.53", "http://pihole.lab.home.arpa")
+		wantOneThing(t, func() *session.Env { return liveOnLAN(t, lab, history, 0) }, "110", "10.77.0.53", "http://pihole.lab.home.arpa")
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/containers"
@@ -96,7 +96,7 @@ func TestTopSaysWhichGuestsItCompared(t *testing.T) {
 	online := collecttest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
 	outage := collecttest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	for _, c := range []struct {
-		env        *collect.Env
+		env        *session.Env
 		args, want string
 	}{
 		{online, `{}`, ""},

@@ -11,9 +11,9 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/setup"
@@ -150,7 +150,7 @@ func TestAVMThatBootsOrIsLockedHasNotLostItsRoute(t *testing.T) {
 }
 
 // envWith is env with a way for the host to become root, and with edited answers.
-func (g listedGuest) envWith(t *testing.T, become allowlist.Become, edit func(machine string, _ allowlist.Command, _ fixtures.Answer) fixtures.Answer) *collect.Env {
+func (g listedGuest) envWith(t *testing.T, become allowlist.Become, edit func(machine string, _ allowlist.Command, _ fixtures.Answer) fixtures.Answer) *session.Env {
 	env := g.env(t)
 	edited, _ := collecttest.Replay(t, g.scenario(t), fixtures.Options{Spoil: func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		return edit(machine, c, g.spoil(ctx, machine, c, a))
@@ -169,7 +169,7 @@ func (g listedGuest) envWith(t *testing.T, become allowlist.Become, edit func(ma
 }
 
 // withSudoers is env for a host whose sudo refuses some commands.
-func (g listedGuest) withSudoers(t *testing.T, refusals *atomic.Int64, refuses func(allowlist.Command) bool) *collect.Env {
+func (g listedGuest) withSudoers(t *testing.T, refusals *atomic.Int64, refuses func(allowlist.Command) bool) *session.Env {
 	return g.envWith(t, allowlist.Sudo, func(machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if machine != listedHost || !c.Form().Raised(allowlist.Sudo) || !refuses(c) {
 			return a

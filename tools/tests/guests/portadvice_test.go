@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -24,7 +24,7 @@ const (
 )
 
 // publishedWiki has a stack in CT 103 that publishes port 3000, which nothing uses until changes say so.
-func publishedWiki(t *testing.T, changes map[string]string) *collect.Env {
+func publishedWiki(t *testing.T, changes map[string]string) *session.Env {
 	const binding = `{"3000/tcp":[{"HostIp":"0.0.0.0","HostPort":"3000"}]}`
 	const labels = `"project":"docs","service":"wiki","number":"1","oneoff":"False"`
 	entries := map[string]string{
@@ -44,7 +44,7 @@ func publishedWiki(t *testing.T, changes map[string]string) *collect.Env {
 
 var portFix = regexp.MustCompile(`"code":"PORT_ALL_INTERFACES".*?"fix":"([^"]*)"`)
 
-func expectPortAdvice(t *testing.T, env *collect.Env, tool, args, want string) {
+func expectPortAdvice(t *testing.T, env *session.Env, tool, args, want string) {
 	t.Helper()
 	result, err := harness.Call(t, env, tool, args)
 	if err != nil {

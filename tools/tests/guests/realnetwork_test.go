@@ -17,7 +17,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/recording"
@@ -106,7 +106,7 @@ func TestARealNetwork(t *testing.T) {
 	// expect asks for addresses at once: a ping in vain lasts 3 s.
 	expect := func(when string, verdicts map[string]string) {
 		t.Helper()
-		collect.Parallel(slices.Collect(maps.Keys(verdicts)), func(_ int, address string) {
+		concurrent.Parallel(slices.Collect(maps.Keys(verdicts)), func(_ int, address string) {
 			r, err := harness.Call(t, env, "check_ip_availability", `{"address":"`+address+`"}`)
 			if err != nil {
 				t.Errorf("%s, %s: %v", when, address, err)

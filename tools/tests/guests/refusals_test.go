@@ -12,10 +12,10 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -60,7 +60,7 @@ func (r *refuser) answer(_ context.Context, _ string, c allowlist.Command, a fix
 	return show.Either(r.cause == show.CauseGateOutdated, fixtures.GateRefusal(), fixtures.Answer{Exit: 1, Stderr: []byte("sudo: a password is required\n")})
 }
 
-func (r *refuser) env() *collect.Env {
+func (r *refuser) env() *session.Env {
 	env := collecttest.Replay(r.t, r.scenario, fixtures.Options{Spoil: r.answer})
 	b, _ := env.Open("") // a replay always opens
 	become, hostOf := show.Either(r.cause == show.CauseGateOutdated, allowlist.ViaGate, allowlist.Sudo), b.Host

@@ -15,10 +15,10 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/setup"
 	"pvelens/transport"
@@ -67,7 +67,7 @@ func (m *multiUserLab) aliceAnswers(stdout string, exit int) {
 	m.Entries[m.entry("rootless-docker-containers", "+2001", "exit")] = fmt.Sprintln(exit)
 }
 
-func (m *multiUserLab) start() *collect.Env {
+func (m *multiUserLab) start() *session.Env {
 	env := keepingState(m.Env(m.T))
 	backend, _ := env.Open("") // a replay always opens
 	backend.History = m.history
@@ -168,7 +168,7 @@ func TestSudoRefusesRootlessDockerOnlyOnce(t *testing.T) {
 			refusals.Add(1)
 			return fixtures.Answer{Exit: 1, Stderr: []byte("sudo: a password is required\n")}
 		}
-		withSudo := func() *collect.Env {
+		withSudo := func() *session.Env {
 			env := m.start()
 			backend, _ := env.Open("")
 			asRoot := backend.Host

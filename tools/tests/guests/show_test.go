@@ -9,16 +9,16 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/containers"
 )
 
-func showScreen(t *testing.T, env *collect.Env, name string) string {
+func showScreen(t *testing.T, env *session.Env, name string) string {
 	t.Helper()
 	var screen strings.Builder
 	result := harness.MustCall[show.Tabler](t, env, "show", fmt.Sprintf(`{"name":%q}`, name))

@@ -9,8 +9,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -19,7 +19,7 @@ import (
 )
 
 // stacksAsJSON returns the result of stacks.
-func stacksAsJSON(t *testing.T, env *collect.Env) string {
+func stacksAsJSON(t *testing.T, env *session.Env) string {
 	t.Helper()
 	result, err := containers.StacksTool.Call(t.Context(), env, []byte("{}"))
 	if err != nil {

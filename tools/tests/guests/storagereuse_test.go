@@ -12,7 +12,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -29,7 +29,7 @@ const (
 // server in simulated time.
 type oldDiskLab struct {
 	t   *testing.T
-	env *collect.Env
+	env *session.Env
 
 	mu                sync.Mutex
 	edits             [][2]string // of every command's output

@@ -17,9 +17,9 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/parse"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -109,7 +109,7 @@ func (vm *routedVM) note(list *[]string, c allowlist.Command) {
 }
 
 // withoutRoute starts a process whose profile gives the VM no destination.
-func (vm *routedVM) withoutRoute() *collect.Env {
+func (vm *routedVM) withoutRoute() *session.Env {
 	env := collecttest.Replay(vm.t, vm.scenario, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if vm.agentIsOff {
 			a.Stdout = []byte(strings.ReplaceAll(string(a.Stdout), "agent: 1", "agent: 0"))
@@ -129,7 +129,7 @@ func (vm *routedVM) withoutRoute() *collect.Env {
 }
 
 // start starts a process whose profile has the destination.
-func (vm *routedVM) start() *collect.Env {
+func (vm *routedVM) start() *session.Env {
 	env := vm.withoutRoute()
 	backend, _ := env.Open("")
 	cluster, _ := collecttest.Behind(vm.t, env)
@@ -148,13 +148,13 @@ func (vm *routedVM) start() *collect.Env {
 		}
 		return result, nil
 	}
-	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: answer}))
+	backend.Connections = session.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: answer}))
 	vm.t.Cleanup(func() { _ = nodes.Close() })
 	return env
 }
 
 // expect asks a question, and looks for each text in the JSON result. "!" precedes one that must be absent.
-func (vm *routedVM) expect(env *collect.Env, question string, texts ...string) {
+func (vm *routedVM) expect(env *session.Env, question string, texts ...string) {
 	vm.t.Helper()
 	vm.forget()
 	result := harness.Ask(vm.t, env, question)
@@ -334,7 +334,7 @@ func TestADeadConnectionIsAwaitedOnce(t *testing.T) {
 		vm.history = t.TempDir()
 		vm.cutNetwork()
 		first := vm.start()
-		for i, env := range []*collect.Env{first, first, vm.start()} {
+		for i, env := range []*session.Env{first, first, vm.start()} {
 			vm.expect(env, askContainers, isComplete, hasWiki, hasNote)
 			if len(vm.overSSH) != max(1-i, 0) {
 				t.Errorf("call %d waited for %v", i, vm.overSSH)
@@ -375,7 +375,7 @@ func TestChangingTheRouteChangesNothing(t *testing.T) {
 	vm := newRoutedVM(t)
 	vm.history = t.TempDir()
 	var before string
-	for i, env := range []*collect.Env{vm.withoutRoute(), vm.start(), vm.withoutRoute()} {
+	for i, env := range []*session.Env{vm.withoutRoute(), vm.start(), vm.withoutRoute()} {
 		losses, look := harness.ScanForLosses(t, keepingState(env))
 		findings, err := toolkit.Encode(look.Findings)
 		if err != nil || losses != nil || !look.Complete || i > 0 && asOverSSH(string(findings)) != before {
@@ -391,7 +391,7 @@ func TestARecordingOfAVMWithoutAnAgentReplays(t *testing.T) {
 	env := vm.start()
 	fleet, _ := env.Fleet("")
 	var r recording.Recording
-	fleet.Via = func(h *transport.Host, c allowlist.Command, send collect.Send) (transport.Result, error) {
+	fleet.Via = func(h *transport.Host, c allowlist.Command, send session.Send) (transport.Result, error) {
 		result, err := send()
 		if err == nil {
 			r.Keep(h.Target.Name, c, recording.Answer{Stdout: result.Stdout, Stderr: result.Stderr, Exit: result.Exit})

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 )
 
@@ -20,14 +20,14 @@ func newRoutedVMWith(t *testing.T, c harness.Container) *routedVM {
 }
 
 // keepingState makes a replay store its baseline, as a real profile does.
-func keepingState(env *collect.Env) *collect.Env {
+func keepingState(env *session.Env) *session.Env {
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.Baseline = "", ""
 	return env
 }
 
 // watch scans, stores the result, and reports whether it has a finding with the code.
-func (vm *routedVM) watch(env *collect.Env, code string) bool {
+func (vm *routedVM) watch(env *session.Env, code string) bool {
 	vm.t.Helper()
 	vm.forget()
 	_, look := harness.ScanForLosses(vm.t, keepingState(env))

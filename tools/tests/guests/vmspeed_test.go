@@ -16,8 +16,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -25,7 +25,7 @@ import (
 )
 
 // bundledEnv serves a scenario with bundles. spoil may be nil.
-func bundledEnv(t testing.TB, sc fixtures.Scenario, spoil func(allowlist.Command, fixtures.Answer) fixtures.Answer) *collect.Env {
+func bundledEnv(t testing.TB, sc fixtures.Scenario, spoil func(allowlist.Command, fixtures.Answer) fixtures.Answer) *session.Env {
 	sc = harness.WithBundles(sc)
 	var options fixtures.Options
 	if spoil != nil {
@@ -38,7 +38,7 @@ func bundledEnv(t testing.TB, sc fixtures.Scenario, spoil func(allowlist.Command
 	return env
 }
 
-func statusOf(t *testing.T, env *collect.Env) *judge.Status {
+func statusOf(t *testing.T, env *session.Env) *judge.Status {
 	return harness.MustCall[*judge.Status](t, env, "status", "{}")
 }
 

@@ -12,9 +12,9 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -31,7 +31,7 @@ import (
 )
 
 // Call calls a tool by its name. args is a JSON object.
-func Call(t testing.TB, env *collect.Env, tool, args string) (show.Tabler, error) {
+func Call(t testing.TB, env *session.Env, tool, args string) (show.Tabler, error) {
 	t.Helper()
 	return Tool(tool).Call(t.Context(), env, json.RawMessage(args))
 }
@@ -47,9 +47,9 @@ func Tool(name string) toolkit.Tool {
 }
 
 // InSession calls use with a session such as a tool gets. An error fails the test.
-func InSession(t testing.TB, env *collect.Env, use func(*collect.Session) error) {
+func InSession(t testing.TB, env *session.Env, use func(*session.Session) error) {
 	t.Helper()
-	tool := NewTool("test", "", "", func(s *collect.Session, _ toolkit.Common) (*setup.Capabilities, error) {
+	tool := NewTool("test", "", "", func(s *session.Session, _ toolkit.Common) (*setup.Capabilities, error) {
 		return &setup.Capabilities{}, use(s)
 	})
 	if _, err := tool.Call(t.Context(), env, nil); err != nil {
@@ -58,7 +58,7 @@ func InSession(t testing.TB, env *collect.Env, use func(*collect.Session) error)
 }
 
 // MustCall is [Call] for a tool that must succeed, with the type of its result.
-func MustCall[R show.Tabler](t *testing.T, env *collect.Env, tool, args string) R {
+func MustCall[R show.Tabler](t *testing.T, env *session.Env, tool, args string) R {
 	t.Helper()
 	r, err := Call(t, env, tool, args)
 	if err != nil {
@@ -68,7 +68,7 @@ func MustCall[R show.Tabler](t *testing.T, env *collect.Env, tool, args string) 
 }
 
 // CommandCounts returns how often each command was sent in a replay, by its ID.
-func CommandCounts(t testing.TB, env *collect.Env) map[string]int {
+func CommandCounts(t testing.TB, env *session.Env) map[string]int {
 	t.Helper()
 	cluster, _ := collecttest.Behind(t, env)
 	out := map[string]int{}
@@ -79,7 +79,7 @@ func CommandCounts(t testing.TB, env *collect.Env) map[string]int {
 }
 
 // PerlCommands returns the commands that started Perl on the nodes of an Env, or entered a guest.
-func PerlCommands(t *testing.T, env *collect.Env) []string {
+func PerlCommands(t *testing.T, env *session.Env) []string {
 	t.Helper()
 	cluster, _ := collecttest.Behind(t, env)
 	var out []string
@@ -114,7 +114,7 @@ func AskAndCount(t *testing.T, scenario, question string, spoil func(allowlist.C
 }
 
 // ScanForLosses scans as watch does, and returns the findings about what is lost, and the scan.
-func ScanForLosses(t *testing.T, env *collect.Env) (losses []string, look *history.Look) {
+func ScanForLosses(t *testing.T, env *session.Env) (losses []string, look *history.Look) {
 	t.Helper()
 	result, err := watch.WatchTool.Call(t.Context(), env, nil)
 	if err != nil {

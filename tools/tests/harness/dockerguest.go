@@ -13,8 +13,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/conclusion"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/why"
 )
@@ -245,7 +245,7 @@ func WithEvidence(g *DockerGuest, changes string) *DockerGuest {
 }
 
 // WithHistory returns the guest at a time, with a history that it shares with other calls.
-func (g *DockerGuest) WithHistory(t *testing.T, history string, ago time.Duration) *collect.Env {
+func (g *DockerGuest) WithHistory(t *testing.T, history string, ago time.Duration) *session.Env {
 	return WithHistoryAt(t, g.Scenario(t), history, ago)
 }
 

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
 // ScenarioEnv replays a scenario for its own questions. As with --at, they are judged as
 // of the recording, and this host's clock shows another day.
-func ScenarioEnv(t *testing.T, sc fixtures.Scenario) *collect.Env {
+func ScenarioEnv(t *testing.T, sc fixtures.Scenario) *session.Env {
 	env := collecttest.Replay(t, sc, fixtures.Options{})
 	env.At = &sc.Clock
 	b, err := env.Open("")
@@ -26,7 +26,7 @@ func ScenarioEnv(t *testing.T, sc fixtures.Scenario) *collect.Env {
 }
 
 // WithHistoryAt replays a scenario as a live homelab, some time before its clock.
-func WithHistoryAt(t *testing.T, sc fixtures.Scenario, history string, ago time.Duration) *collect.Env {
+func WithHistoryAt(t *testing.T, sc fixtures.Scenario, history string, ago time.Duration) *session.Env {
 	env := collecttest.Replay(t, sc, fixtures.Options{})
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.History, backend.Now = "", history, func() time.Time { return sc.Clock.Add(-ago) }

@@ -11,8 +11,8 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -28,7 +28,7 @@ func ReplyWith(a fixtures.Answer) func(fixtures.Answer) fixtures.Answer {
 }
 
 // WithLogs replays a scenario with log access, and with some replies replaced.
-func WithLogs(t *testing.T, sc fixtures.Scenario, replies LogReplies) *collect.Env {
+func WithLogs(t *testing.T, sc fixtures.Scenario, replies LogReplies) *session.Env {
 	sc.Logs = true
 	return collecttest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if replace := replies[c.ID()]; replace != nil {
@@ -39,7 +39,7 @@ func WithLogs(t *testing.T, sc fixtures.Scenario, replies LogReplies) *collect.E
 }
 
 // LogsOf calls get_logs for a subject. more holds further arguments as JSON members, or is empty.
-func LogsOf(t *testing.T, env *collect.Env, subject, more string) *why.LogReport {
+func LogsOf(t *testing.T, env *session.Env, subject, more string) *why.LogReport {
 	t.Helper()
 	return MustCall[*why.LogReport](t, env, "get_logs", fmt.Sprintf(`{"subject":%q%s}`, subject, show.If(more != "", ","+more)))
 }

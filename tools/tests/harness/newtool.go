@@ -1,7 +1,7 @@
 package harness
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -10,6 +10,6 @@ import (
 func NewTool[In toolkit.Input, Out any, R interface {
 	*Out
 	show.Tabler
-}](name, title, description string, run func(s *collect.Session, in In) (R, error)) toolkit.Tool {
+}](name, title, description string, run func(s *session.Session, in In) (R, error)) toolkit.Tool {
 	return toolkit.Define(name, title, description, toolkit.Policy[In, R]{}, run)
 }

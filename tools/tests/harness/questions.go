@@ -8,8 +8,8 @@ import (
 
 	"github.com/itchyny/gojq"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/setup"
@@ -56,13 +56,13 @@ func (q Expectation) Unmet(t *testing.T, answer string) string {
 }
 
 // Ask returns the answer to "tool {arguments}" as JSON; an error is {"error": text}.
-func Ask(t *testing.T, env *collect.Env, question string) string {
+func Ask(t *testing.T, env *session.Env, question string) string {
 	answer, _ := AskWithResult(t, env, question)
 	return answer
 }
 
 // AskWithResult is [Ask], and also returns the result itself, which is nil after an error.
-func AskWithResult(t *testing.T, env *collect.Env, question string) (string, Exchange) {
+func AskWithResult(t *testing.T, env *session.Env, question string) (string, Exchange) {
 	tool, args, _ := strings.Cut(question, " ")
 	var v any
 	var err error

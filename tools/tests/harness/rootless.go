@@ -15,7 +15,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -44,7 +44,7 @@ func NewRootlessDocker(route string) *RootlessDocker {
 }
 
 // Env replays the machine with log access.
-func (d *RootlessDocker) Env(t *testing.T) *collect.Env {
+func (d *RootlessDocker) Env(t *testing.T) *session.Env {
 	const initAndMounts = "/proc/1/cgroup:0::/init.scope\n/etc/mtab: / ext4\n"
 	base, key, processes := "cost-vm-and-docker", "", d.Recorded["processes"]
 	entries := map[string]string{"logs": ""}

@@ -15,8 +15,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -44,7 +44,7 @@ func (w withoutProcesses) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 }
 
 // learningEnv scans a scenario as a real profile, some time after its clock.
-func learningEnv(t *testing.T, sc fixtures.Scenario, dir string, later time.Duration, services everyGuestRuns) (*collect.Env, *collect.Backend) {
+func learningEnv(t *testing.T, sc fixtures.Scenario, dir string, later time.Duration, services everyGuestRuns) (*session.Env, *session.Backend) {
 	t.Helper()
 	sc.Machines = slices.Clone(sc.Machines)
 	for i, m := range sc.Machines {
@@ -112,15 +112,15 @@ func TestHealthyHomelabsLoseNothingInAMonth(t *testing.T) {
 func TestOnlyRealScansLearn(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
 	for name, tt := range map[string]struct {
-		change func(*collect.Env, *collect.Backend)
+		change func(*session.Env, *session.Backend)
 		learns bool
 	}{
-		"real":   {func(*collect.Env, *collect.Backend) {}, true},
-		"demo":   {func(_ *collect.Env, b *collect.Backend) { b.Source = "demo" }, false},
-		"replay": {func(_ *collect.Env, b *collect.Backend) { b.Source = "replay" }, false},
-		"--at":   {func(env *collect.Env, _ *collect.Backend) { env.At = &sc.Clock }, false},
-		"record": {func(_ *collect.Env, b *collect.Backend) {
-			b.Via = func(_ *transport.Host, _ allowlist.Command, send collect.Send) (transport.Result, error) {
+		"real":   {func(*session.Env, *session.Backend) {}, true},
+		"demo":   {func(_ *session.Env, b *session.Backend) { b.Source = "demo" }, false},
+		"replay": {func(_ *session.Env, b *session.Backend) { b.Source = "replay" }, false},
+		"--at":   {func(env *session.Env, _ *session.Backend) { env.At = &sc.Clock }, false},
+		"record": {func(_ *session.Env, b *session.Backend) {
+			b.Via = func(_ *transport.Host, _ allowlist.Command, send session.Send) (transport.Result, error) {
 				return send()
 			}
 		}, false},

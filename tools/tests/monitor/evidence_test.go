@@ -14,7 +14,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse/reply"
@@ -170,7 +170,7 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 				}
 				return isNew
 			})
-			collect.Limited(runtime.GOMAXPROCS(0), commandsToDamage(untried), func(_ int, command string) {
+			concurrent.Limited(runtime.GOMAXPROCS(0), commandsToDamage(untried), func(_ int, command string) {
 				// A replay stays in memory until its test ends, so each command has a test of its own.
 				t.Run(command, func(t *testing.T) { damageReplies(t, sc, intact, command) })
 			})

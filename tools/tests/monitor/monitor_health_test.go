@@ -10,11 +10,11 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -48,8 +48,8 @@ func (a application) responds(root, health string) {
 	a.lab.Entries["probes"] = wikiResponses(root, health)
 }
 
-func (a application) session() *collect.Env {
-	return &collect.Env{Open: func(string) (*collect.Backend, error) { return a.backend, nil }}
+func (a application) session() *session.Env {
+	return &session.Env{Open: func(string) (*session.Backend, error) { return a.backend, nil }}
 }
 
 func (a application) expectRow(shown uptime.State, by uptime.Method) timeline.Site {

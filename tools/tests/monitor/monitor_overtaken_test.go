@@ -7,7 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/transport"
 )
 
@@ -20,7 +20,7 @@ func (m *monitored) startLateWatch() {
 		time.Sleep(time.Until(end))
 		return connect(ctx, name, role)
 	}
-	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return &late, nil }}
+	env := &session.Env{Open: func(string) (*session.Backend, error) { return &late, nil }}
 	go func() {
 		if err := (tools.Watcher{Env: env, Alerts: m}).Once(m.t.Context()); err != nil {
 			m.t.Error(err)

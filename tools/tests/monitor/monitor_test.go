@@ -21,7 +21,6 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
@@ -29,6 +28,7 @@ import (
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/monitor"
 	"pvelens/tools/notify"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -50,8 +50,8 @@ type monitored struct {
 	edit  func(entries map[string]string)
 	spoil func(context.Context, allowlist.Command, fixtures.Answer) fixtures.Answer
 
-	backend *collect.Backend
-	env     *collect.Env // the latest of the model, which has the audit log
+	backend *session.Backend
+	env     *session.Env // the latest of the model, which has the audit log
 	stop    func()
 
 	mu     sync.Mutex
@@ -116,12 +116,12 @@ func withMonitorOf(t *testing.T, scenario func(*monitored) fixtures.Scenario, st
 }
 
 // ownerEnv has the profile and the history of the monitor.
-func (m *monitored) ownerEnv() *collect.Env {
-	return &collect.Env{Open: func(string) (*collect.Backend, error) { return m.backend, nil }}
+func (m *monitored) ownerEnv() *session.Env {
+	return &session.Env{Open: func(string) (*session.Backend, error) { return m.backend, nil }}
 }
 
 func (m *monitored) start() {
-	open := func() (*collect.Env, error) {
+	open := func() (*session.Env, error) {
 		return m.ownerEnv(), nil
 	}
 	env, _ := open()
@@ -133,7 +133,7 @@ func (m *monitored) start() {
 			m.with(func() { now = time.Now().Add(m.slept) })
 			return now
 		})
-		err := w.Follow(ctx, 30*time.Second, time.Hour, func() (*collect.Env, error) {
+		err := w.Follow(ctx, 30*time.Second, time.Hour, func() (*session.Env, error) {
 			// Unlike a real monitor, this one keeps its backend, which a probe of the same moment may be reading.
 			time.Sleep(time.Nanosecond)
 			edited, _ := m.backend.Reload()
@@ -175,7 +175,7 @@ func (m *monitored) with(change func()) {
 
 // firstBackend takes the lock in Now and Reload. The monitor calls one of them before it reads anything
 // that a test changes.
-func (m *monitored) firstBackend(b *collect.Backend, clock time.Time) *collect.Backend {
+func (m *monitored) firstBackend(b *session.Backend, clock time.Time) *session.Backend {
 	b.Profile, _ = b.Reload()
 	original := *b.Profile
 	b.Source, b.History = "", m.dir
@@ -199,7 +199,7 @@ func (m *monitored) firstBackend(b *collect.Backend, clock time.Time) *collect.B
 	return b
 }
 
-func (m *monitored) Report(_ context.Context, f *collect.Fleet, look *history.Look) error {
+func (m *monitored) Report(_ context.Context, f *session.Fleet, look *history.Look) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.scans += model.BoolInt(!look.SitesOnly)
@@ -219,12 +219,12 @@ func (m *monitored) Report(_ context.Context, f *collect.Fleet, look *history.Lo
 	}), folder.Add(look))
 }
 
-func (m *monitored) Fail(_ context.Context, _ *collect.Fleet, err error) error {
+func (m *monitored) Fail(_ context.Context, _ *session.Fleet, err error) error {
 	m.Beat(m.t.Context(), nil, err)
 	return nil
 }
 
-func (m *monitored) Beat(_ context.Context, _ *collect.Fleet, fault error) {
+func (m *monitored) Beat(_ context.Context, _ *session.Fleet, fault error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.beats++; fault != nil {
@@ -273,7 +273,7 @@ func (m *monitored) expectPast(site modelSite, want string) {
 
 func (m *monitored) pause(name string, length time.Duration) {
 	m.t.Helper()
-	pauses, err := watch.PausesFor(&collect.Fleet{Backend: m.backend}, name)
+	pauses, err := watch.PausesFor(&session.Fleet{Backend: m.backend}, name)
 	if err == nil {
 		pauses[0].Until = m.backend.Now().Add(length)
 		err = history.Folder(m.dir).ChangePauses(m.backend.Now(), func([]history.Pause) []history.Pause { return pauses })
@@ -497,7 +497,7 @@ func TestARetiredSiteLeavesThePageAtOnce(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["jobs"] = partRemoved
 		m.expectAfter(time.Minute, "^jobs.example.org .*pvelens accept SITE_DOWN:jobs.example.org$")
-		if err := watch.AcceptAsNormal(&collect.Fleet{Backend: m.backend}, "birch/guest/103", string(jobsSite)); err != nil {
+		if err := watch.AcceptAsNormal(&session.Fleet{Backend: m.backend}, "birch/guest/103", string(jobsSite)); err != nil {
 			t.Fatal(err)
 		}
 		m.expectAfter(time.Minute)

@@ -17,12 +17,12 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/notify"
 	"pvelens/tools/recording"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -304,7 +304,7 @@ func (h *home) accept(code string, hours int) {
 }
 
 // ask starts the home as it is now, and a fresh process that knows its earlier looks.
-func (h *home) ask(t *testing.T) *collect.Env {
+func (h *home) ask(t *testing.T) *session.Env {
 	env := collecttest.Replay(t, h.scenario(), fixtures.Options{})
 	backend, err := env.Open("")
 	if err != nil {

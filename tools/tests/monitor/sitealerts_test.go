@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -32,7 +32,7 @@ func newSiteWatch(t *testing.T, scenario string) *siteWatch {
 	return &siteWatch{t: t, sc: rememberedCluster(t, scenario), dir: t.TempDir()}
 }
 
-func (w *siteWatch) env(script string) *collect.Env {
+func (w *siteWatch) env(script string) *session.Env {
 	w.sc.Probes = script + "\n* * 200\nlookup * 10.20.0.101"
 	env := collecttest.Replay(w.t, w.sc, fixtures.Options{})
 	backend, _ := env.Open("") // a replay always opens
@@ -58,7 +58,7 @@ func (w *siteWatch) expect(script, want string) {
 }
 
 // requests returns the name and address of each HTTP request that a question causes, one a line.
-func (w *siteWatch) requests(env *collect.Env, question string) (sent string) {
+func (w *siteWatch) requests(env *session.Env, question string) (sent string) {
 	harness.Ask(w.t, env, question)
 	for _, line := range collecttest.AuditLines(w.t, env) {
 		if line.Event == "allowed" && line.Form == "probe-get" {
@@ -165,7 +165,7 @@ func TestWhyOnlySelectsAListedSite(t *testing.T) {
 	}
 }
 
-func (w *siteWatch) holds(env *collect.Env, question, condition string) {
+func (w *siteWatch) holds(env *session.Env, question, condition string) {
 	w.t.Helper()
 	q := harness.Expectation{Conditions: []string{condition}}
 	if got := harness.Ask(w.t, env, question); q.Unmet(w.t, got) != "" {

@@ -12,7 +12,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -203,7 +203,7 @@ func (m *homelabModel) entries(t *testing.T) map[string]string {
 }
 
 // env is a new process that has only what is stored in dir.
-func (m *homelabModel) env(t *testing.T, dir string) *collect.Env {
+func (m *homelabModel) env(t *testing.T, dir string) *session.Env {
 	sc := scenarios.Variant(t, "probes-healthy", m.entries(t))
 	env := collecttest.Replay(t, sc, fixtures.Options{})
 	backend, _ := env.Open("") // a replay always opens

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -28,7 +28,7 @@ import (
 const cloudURL = "https://cloud.example.com"
 
 // probedHomelab has sites that all answer, and a history directory.
-func probedHomelab(t *testing.T, dir string, reachable bool) (*collect.Env, *collect.Backend) {
+func probedHomelab(t *testing.T, dir string, reachable bool) (*session.Env, *session.Backend) {
 	sc := fixtures.HomelabOnline()
 	sc.Probes = "* * 200\nlookup * 192.168.1.31"
 	for i := range sc.Machines {
@@ -65,7 +65,7 @@ func TestChangesHaveOutages(t *testing.T) {
 	now := backend.Now()
 	recordOutage(t, dir, now.AddDate(0, 0, -200), cloudURL, "old")
 	recordOutage(t, dir, now.Add(-16*time.Hour), cloudURL, "night\x1b[2J")
-	outagesOf := func(env *collect.Env, args string) string {
+	outagesOf := func(env *session.Env, args string) string {
 		var texts []string
 		for _, e := range harness.MustCall[*changes.ChangeList](t, env, "what_changed", `{"detail":"detailed","limit":500,`+args+`}`).Items {
 			if e.Source == "monitor" || strings.Contains(e.What, uptime.DownCode) {
@@ -107,7 +107,7 @@ func TestChangesHaveOutages(t *testing.T) {
 		`"node":"pve1"`:                                                  night,
 		`"node":"pve3"`:                                                  "",
 	} {
-		for _, env := range []*collect.Env{online, offline} {
+		for _, env := range []*session.Env{online, offline} {
 			if got := outagesOf(env, args); got != want {
 				t.Errorf("%s, nodes answer: %t: %s", args, env == online, got)
 			}

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 )
@@ -51,7 +51,7 @@ type answer struct {
 	// machine is the name of the node, or the VMID of the container in which the command ran.
 	machine string
 	// env replays the node's recording.
-	env      *collect.Env
+	env      *session.Env
 	compared bool
 }
 

@@ -5,8 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 )
 
 // checkDestroyed destroys two guests, of which the kernel keeps stale entries. A device then takes the
@@ -30,14 +31,14 @@ func (v *vlan) checkDestroyed(t *testing.T, history, prober string) {
 	now := time.Now()
 	v.publish(now)
 
-	env := func() *collect.Env { return v.env(t, history, now) }
+	env := func() *session.Env { return v.env(t, history, now) }
 	if prober != "" { // the node's own table shows no trace of them
 		v.run("ip neighbour add 10.99.0.1 dev", v.bridge(), "lladdr 02:00:00:00:99:01")
-		env = func() *collect.Env { return v.envWithoutDHCP(t, history, now) }
+		env = func() *session.Env { return v.envWithoutDHCP(t, history, now) }
 		checkAddress(t, env(), v.gateway)
 	}
 	want := map[string]string{unused: model.Free, reused: model.InUse}
-	collect.Parallel([]string{unused, reused}, func(_ int, address string) {
+	concurrent.Parallel([]string{unused, reused}, func(_ int, address string) {
 		if got := afterPendingProbe(t, env, checkAddress(t, env(), address).AddressCheck); got.Verdict != want[address] {
 			t.Errorf("%s is %s, want %s: %s", address, got.Verdict, want[address], got.Reason)
 		}

@@ -12,9 +12,10 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -69,14 +70,14 @@ func TestGuestsProbeWhereNoNodeHasAnAddress(t *testing.T) {
 	if !testbed.Isolated(t) {
 		return
 	}
-	collect.Parallel(guestTroubles, func(i int, trouble guestTrouble) {
+	concurrent.Parallel(guestTroubles, func(i int, trouble guestTrouble) {
 		t.Run(trouble.name, func(t *testing.T) {
 			l, random := newLab(t), rand.New(rand.NewPCG(uint64(i), 0))
 			alone, withSpare := l.addUnrouted(random, 1, trouble, false), l.addUnrouted(random, 2, trouble, true)
 			now := time.Now()
 			l.publish(now)
-			env := func() *collect.Env { return l.envWithoutDHCP(t, t.TempDir(), now) }
-			collect.Together(func() { alone.checkUnrouted(t, env, trouble.alone) }, func() { withSpare.checkUnrouted(t, env, trouble.withSpare) })
+			env := func() *session.Env { return l.envWithoutDHCP(t, t.TempDir(), now) }
+			concurrent.Together(func() { alone.checkUnrouted(t, env, trouble.alone) }, func() { withSpare.checkUnrouted(t, env, trouble.withSpare) })
 			switch i {
 			case 0:
 				alone.checkSearch(t, env)
@@ -90,7 +91,7 @@ func TestGuestsProbeWhereNoNodeHasAnAddress(t *testing.T) {
 }
 
 // envWithoutDHCP is at the level reports, which must be enough.
-func (l *lab) envWithoutDHCP(t *testing.T, history string, now time.Time) *collect.Env {
+func (l *lab) envWithoutDHCP(t *testing.T, history string, now time.Time) *session.Env {
 	env := l.env(t, history, now)
 	_, profile := collecttest.Behind(t, env)
 	profile.DHCPRanges = []profiles.DHCPRange{{NoneIn: profile.PermittedNetworks[0]}}
@@ -98,7 +99,7 @@ func (l *lab) envWithoutDHCP(t *testing.T, history string, now time.Time) *colle
 	return env
 }
 
-func (v *vlan) checkUnrouted(t *testing.T, env func() *collect.Env, want string) {
+func (v *vlan) checkUnrouted(t *testing.T, env func() *session.Env, want string) {
 	check := func(address string) judge.AddressCheck {
 		return afterPendingProbe(t, env, checkAddress(t, env(), address).AddressCheck)
 	}
@@ -111,7 +112,7 @@ func (v *vlan) checkUnrouted(t *testing.T, env func() *collect.Env, want string)
 }
 
 // checkOnlyPermitted requires that the gateway is not probed if the profile leaves it out.
-func (v *vlan) checkOnlyPermitted(t *testing.T, env *collect.Env) {
+func (v *vlan) checkOnlyPermitted(t *testing.T, env *session.Env) {
 	address, guest := v.free()[1], v.guests[0].id
 	_, profile := collecttest.Behind(t, env)
 	profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix(address + "/32")}

@@ -17,9 +17,10 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -70,27 +71,27 @@ func checkHomelab(t *testing.T, seed int) {
 	l.publish(now)
 
 	onEachVLAN := func(name string, check func(*testing.T, *vlan)) {
-		collect.Parallel(vlans, func(_ int, v *vlan) { t.Run(name+" on "+v.bridge(), func(t *testing.T) { check(t, v) }) })
+		concurrent.Parallel(vlans, func(_ int, v *vlan) { t.Run(name+" on "+v.bridge(), func(t *testing.T) { check(t, v) }) })
 	}
-	onEachVLAN("search", func(t *testing.T, v *vlan) { v.checkSearch(t, func() *collect.Env { return l.env(t, history, now) }) })
+	onEachVLAN("search", func(t *testing.T, v *vlan) { v.checkSearch(t, func() *session.Env { return l.env(t, history, now) }) })
 	onEachVLAN("first use", func(t *testing.T, v *vlan) { v.checkFirstUse(t, l.env(t, t.TempDir(), now)) })
 	t.Run("declared", func(t *testing.T) {
 		vlans[0].checkDeclared(t, l.env(t, t.TempDir(), now), l.env(t, history, now))
 	})
 	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
-	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *collect.Env { return l.env(t, history, now) }) })
+	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *session.Env { return l.env(t, history, now) }) })
 	t.Run("guests are destroyed", func(t *testing.T) { vlans[0].checkDestroyed(t, history, "") })
 	t.Run("a node is off", func(t *testing.T) {
-		vlans[1].checkNodeOff(t, vlans[0], func() *collect.Env { return l.env(t, history, now) })
+		vlans[1].checkNodeOff(t, vlans[0], func() *session.Env { return l.env(t, history, now) })
 	})
 }
 
-func checkAddress(t *testing.T, env *collect.Env, address string) *addresses.AddressReport {
+func checkAddress(t *testing.T, env *session.Env, address string) *addresses.AddressReport {
 	return harness.MustCall[*addresses.AddressReport](t, env, "check_ip_availability", fmt.Sprintf(`{"address":%q}`, address))
 }
 
 // env is a new process, which knows only what is in the directory of its history.
-func (l *lab) env(t *testing.T, history string, now time.Time) *collect.Env {
+func (l *lab) env(t *testing.T, history string, now time.Time) *session.Env {
 	sc := fixtures.Scenario{Name: "lab", Clock: now, Machines: []fixtures.Machine{{Name: "pve1", Role: allowlist.PVE, Source: harness.Override{}}}}
 	if l.hasPeer {
 		sc.Machines = append(sc.Machines, fixtures.Machine{Name: peer, Role: allowlist.PVE, Source: harness.Override{}})
@@ -117,7 +118,7 @@ func (l *lab) env(t *testing.T, history string, now time.Time) *collect.Env {
 }
 
 // checkSearch requires exactly the free addresses. A second call continues where the probes ran out.
-func (v *vlan) checkSearch(t *testing.T, env func() *collect.Env) {
+func (v *vlan) checkSearch(t *testing.T, env func() *session.Env) {
 	var got []string
 	var found *addresses.FreeList
 	for after, more := v.address(0), true; more; _, after, more = strings.Cut(found.Reason, "continue with after=") {
@@ -139,7 +140,7 @@ func (v *vlan) checkSearch(t *testing.T, env func() *collect.Env) {
 
 // afterPendingProbe asks again if the answer says so. On a busy machine, the kernel can still be
 // waiting for an ARP reply when its table is read.
-func afterPendingProbe(t *testing.T, env func() *collect.Env, check judge.AddressCheck) judge.AddressCheck {
+func afterPendingProbe(t *testing.T, env func() *session.Env, check judge.AddressCheck) judge.AddressCheck {
 	for attempt := 0; attempt < 5 && strings.Contains(check.Reason, "the probe is still pending"); attempt++ {
 		check = harness.MustCall[*addresses.AddressReport](t, env(), "check_ip_availability", fmt.Sprintf(`{"address":%q}`, check.Address)).AddressCheck
 	}
@@ -149,7 +150,7 @@ func afterPendingProbe(t *testing.T, env func() *collect.Env, check judge.Addres
 var onlyRemembered = []string{"a stopped VM", "a device that has gone to sleep", "a removed macvlan container"}
 
 // checkFirstUse has no history, so nothing tells the addresses of what has left without a trace.
-func (v *vlan) checkFirstUse(t *testing.T, env *collect.Env) {
+func (v *vlan) checkFirstUse(t *testing.T, env *session.Env) {
 	found := harness.MustCall[*addresses.FreeList](t, env, "find_free_address", fmt.Sprintf(`{"network":%q,"count":16,"detail":"detailed"}`, v.subnet))
 	if len(found.Free) > 0 || len(found.Items) == 0 || !found.Items[0].NoSignOfUse {
 		t.Errorf("want a candidate with a doubt, got %s", found.InShort)
@@ -162,7 +163,7 @@ func (v *vlan) checkFirstUse(t *testing.T, env *collect.Env) {
 }
 
 // checkDeclared follows the advice of a first use, although the stopped VM has an address that only the history has.
-func (v *vlan) checkDeclared(t *testing.T, first, withHistory *collect.Env) {
+func (v *vlan) checkDeclared(t *testing.T, first, withHistory *session.Env) {
 	unused := v.free()[0]
 	line := checkAddress(t, first, unused)
 	for attempt := 0; attempt < 5 && line.Declaration == ""; attempt++ { // the probe may be pending
@@ -172,11 +173,11 @@ func (v *vlan) checkDeclared(t *testing.T, first, withHistory *collect.Env) {
 	must(t, json.Unmarshal([]byte(strings.TrimPrefix(line.Declaration, "no_other_addresses = ")), &entries))
 	declared, err := profiles.ParseDeclaredGuests(entries)
 	must(t, err)
-	for _, env := range []*collect.Env{first, withHistory} {
+	for _, env := range []*session.Env{first, withHistory} {
 		_, profile := collecttest.Behind(t, env)
 		profile.NoOtherAddresses = declared
 	}
-	if got := afterPendingProbe(t, func() *collect.Env { return first }, checkAddress(t, first, unused).AddressCheck); got.Verdict != model.Free {
+	if got := afterPendingProbe(t, func() *session.Env { return first }, checkAddress(t, first, unused).AddressCheck); got.Verdict != model.Free {
 		t.Errorf("%s is unused, but %s: %s", unused, got.Verdict, got.Reason)
 	}
 	for address, why := range v.taken {
@@ -190,12 +191,12 @@ func (v *vlan) checkDeclared(t *testing.T, first, withHistory *collect.Env) {
 }
 
 // checkTaken asks about one address of each kind.
-func (v *vlan) checkTaken(t *testing.T, env *collect.Env) {
+func (v *vlan) checkTaken(t *testing.T, env *session.Env) {
 	byKind := map[string]string{}
 	for address, why := range v.taken {
 		byKind[why] = max(byKind[why], address)
 	}
-	collect.Parallel(slices.Sorted(maps.Keys(byKind)), func(_ int, why string) {
+	concurrent.Parallel(slices.Sorted(maps.Keys(byKind)), func(_ int, why string) {
 		t.Run(why, func(t *testing.T) {
 			got := harness.MustCall[*addresses.AddressReport](t, env, "check_ip_availability", fmt.Sprintf(`{"address":%q}`, byKind[why]))
 			if got.Verdict == model.Free || got.Verdict == model.Unknown {

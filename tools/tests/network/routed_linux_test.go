@@ -12,8 +12,8 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -38,7 +38,7 @@ func (v *vlan) addRouted(number int) *vlan {
 }
 
 // checkRouted requires every unused address as a candidate, and none as free: one device cannot be seen.
-func (v *vlan) checkRouted(t *testing.T, env func() *collect.Env) {
+func (v *vlan) checkRouted(t *testing.T, env func() *session.Env) {
 	var got []string
 	for _, half := range []string{v.address(0), v.address(subnetSize / 2)} { // each within the limit of probes
 		declared := env()
@@ -74,7 +74,7 @@ func (l *lab) answerAsPeer(c allowlist.Command) fixtures.Answer {
 }
 
 // checkNodeOff reads a second node once, and turns it off. The cluster knows only its address in the other VLAN.
-func (v *vlan) checkNodeOff(t *testing.T, other *vlan, env func() *collect.Env) {
+func (v *vlan) checkNodeOff(t *testing.T, other *vlan, env func() *session.Env) {
 	known, address := other.take(peer), v.free()[0]
 	v.taken[address] = peer
 	setOnline := func(isOnline bool) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 )
 
@@ -49,7 +49,7 @@ func TestAStaleEntryHidesNoDevice(t *testing.T) {
 	}
 	now := time.Now()
 	l.publish(now)
-	collect.Parallel(devices, func(_ int, d device) {
+	concurrent.Parallel(devices, func(_ int, d device) {
 		got := checkAddress(t, l.envWithoutDHCP(t, t.TempDir(), now), d.address)
 		if got.Verdict != d.want || got.NoSignOfUse || d.want == model.InUse && !strings.Contains(got.Reason, "replied") {
 			t.Errorf("%s is %s, want %s: %s", d.what, got.Verdict, d.want, got.Reason)

@@ -10,9 +10,10 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -42,8 +43,8 @@ func BenchmarkInventory(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				inv := &collect.Inventory{}
-				c := &collect.Cluster{State: st, Parts: collect.Parts{Configs: cfgs, Pools: ps.Pools}}
+				inv := &inventory.Inventory{}
+				c := &inventory.Cluster{State: st, Parts: inventory.Parts{Configs: cfgs, Pools: ps.Pools}}
 				inv.Clusters = append(inv.Clusters, c)
 				rows := model.Guests(c.View(inv), true)
 				items, page := show.Cut(rows, 0, 500)
@@ -148,7 +149,7 @@ func BenchmarkScanCost(b *testing.B) {
 		} {
 			b.Run(name+"/"+query.name, func(b *testing.B) {
 				scenario := scenarios.Cluster(b, name)
-				run := func(env *collect.Env) (roundTrips float64) {
+				run := func(env *session.Env) (roundTrips float64) {
 					start := time.Now()
 					if _, err := harness.Call(b, env, query.tool, query.args); err != nil {
 						b.Fatal(err)

@@ -19,7 +19,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/homelab"
@@ -118,9 +118,9 @@ func largestHeap(b *testing.B, name string) {
 		return conn, err
 	}})
 	defer pool.Close()
-	env := &collect.Env{Uncut: true, Open: func(string) (*collect.Backend, error) {
-		return &collect.Backend{
-			Profile: p, Connections: collect.ConnectionsOf(pool), Now: func() time.Time { return s.Clock },
+	env := &session.Env{Uncut: true, Open: func(string) (*session.Backend, error) {
+		return &session.Backend{
+			Profile: p, Connections: session.ConnectionsOf(pool), Now: func() time.Time { return s.Clock },
 			Host: func(_ context.Context, name string, _ allowlist.Role) (*transport.Host, error) {
 				return hosts[name], nil
 			},

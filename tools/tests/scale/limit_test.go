@@ -10,8 +10,8 @@ import (
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -26,7 +26,7 @@ type pagedResult struct {
 	Places   []json.RawMessage
 }
 
-func pageOf(t *testing.T, env *collect.Env, tool toolkit.Tool, args string) (page pagedResult) {
+func pageOf(t *testing.T, env *session.Env, tool toolkit.Tool, args string) (page pagedResult) {
 	t.Helper()
 	r, err := tool.Call(t.Context(), env, []byte(args))
 	if err != nil {
@@ -46,7 +46,7 @@ func pageOf(t *testing.T, env *collect.Env, tool toolkit.Tool, args string) (pag
 }
 
 // eachList runs a test for every sample call of a tool that has a limit.
-func eachList(t *testing.T, test func(*testing.T, *collect.Env, samples.Call)) {
+func eachList(t *testing.T, test func(*testing.T, *session.Env, samples.Call)) {
 	for subjects, scenario := range map[samples.Subjects]fixtures.Scenario{
 		{Node: "pve1", Guest: "113"}: fixtures.Homelab(),
 		samples.Generated:            harness.Generate(harness.Size{Nodes: 2, Guests: 70, Seed: 7}),
@@ -65,7 +65,7 @@ func eachList(t *testing.T, test func(*testing.T, *collect.Env, samples.Call)) {
 
 func TestExplicitLimitIsHonoured(t *testing.T) {
 	testbed.Slow(t)
-	eachList(t, func(t *testing.T, env *collect.Env, call samples.Call) {
+	eachList(t, func(t *testing.T, env *session.Env, call samples.Call) {
 		for _, limit := range []int{1, 15, 50, 51} {
 			page := pageOf(t, env, call.Tool, call.With("limit", fmt.Sprint(limit)).JSON())
 			want := min(limit, page.Total)
@@ -91,7 +91,7 @@ func TestLimitStatesItsRange(t *testing.T) {
 
 func TestRowsAreTheLastToGoByDefault(t *testing.T) {
 	testbed.Slow(t)
-	eachList(t, func(t *testing.T, env *collect.Env, call samples.Call) {
+	eachList(t, func(t *testing.T, env *session.Env, call samples.Call) {
 		page := pageOf(t, env, call.Tool, call.With("limit", "null").JSON())
 		const defaultRows = 240
 		if page.Returned == min(defaultRows, page.Total) {

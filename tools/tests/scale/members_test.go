@@ -14,7 +14,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -26,13 +26,13 @@ import (
 
 // reached is a cluster whose nodes are reached at the addresses of their machines,
 // each under the name that ssh_config gives it: the one at its place in dests.
-func reached(t *testing.T, sc fixtures.Scenario, o fixtures.Options, dests ...string) *collect.Env {
+func reached(t *testing.T, sc fixtures.Scenario, o fixtures.Options, dests ...string) *session.Env {
 	t.Helper()
 	env := collecttest.Replay(t, sc, o)
 	_, p := collecttest.Behind(t, env)
 	p.Nodes = dests
 	open := env.Open
-	env.Open = func(name string) (*collect.Backend, error) {
+	env.Open = func(name string) (*session.Backend, error) {
 		b, err := open(name)
 		if err != nil {
 			return nil, err
@@ -115,11 +115,11 @@ func TestTheDeadlineEndsComputing(t *testing.T) {
 		p.Deadline = time.Millisecond
 		forever := make(chan struct{})
 		t.Cleanup(func() { close(forever) })
-		tool := harness.NewTool("slow", "Slow", "Computes.", func(*collect.Session, toolkit.Common) (*setup.Capabilities, error) {
+		tool := harness.NewTool("slow", "Slow", "Computes.", func(*session.Session, toolkit.Common) (*setup.Capabilities, error) {
 			<-forever
 			return &setup.Capabilities{}, nil
 		})
-		if _, err := tool.Call(t.Context(), env, nil); collect.AsError(err).Code != show.Timeout || !strings.Contains(err.Error(), "deadline") {
+		if _, err := tool.Call(t.Context(), env, nil); session.AsError(err).Code != show.Timeout || !strings.Contains(err.Error(), "deadline") {
 			t.Errorf("want the deadline: %v", err)
 		}
 	})

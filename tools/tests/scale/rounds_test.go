@@ -16,8 +16,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -29,7 +29,7 @@ type cost struct{ VM, LXC, Starts int }
 // A roundCounter lets each command for a guest take one step of synctest's clock, and everything else none. So the
 // commands of a round begin at the same instant.
 type roundCounter struct {
-	env     *collect.Env
+	env     *session.Env
 	history string
 
 	mu     sync.Mutex

@@ -11,7 +11,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/endpoints"
@@ -21,7 +21,7 @@ import (
 // call takes is a count of its round trips.
 const roundTrip = 100 * time.Millisecond
 
-func countRoundTrips(t *testing.T, env *collect.Env, tool string) int {
+func countRoundTrips(t *testing.T, env *session.Env, tool string) int {
 	t.Helper()
 	start := time.Now()
 	if _, err := harness.Call(t, env, tool, `{}`); err != nil {

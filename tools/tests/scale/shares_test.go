@@ -10,7 +10,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/toolkit"
@@ -34,7 +34,7 @@ func TestTheSocketsOfManyGuestsAreReadInShares(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		result, err := collect.ReadSockets(s, s.Nodes[0])
+		result, err := lxc.ReadSockets(s, s.Nodes[0])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/topics/homelab"
 	"pvelens/transport"
 )
@@ -38,7 +38,7 @@ func BenchmarkScanWithHangingSites(b *testing.B) {
 	env, nodes := overSSH(b, scenarios.Cluster(b, "probes-healthy"), 0, nil)
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.Probes, backend.Reload = "", "", nil
-	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{
+	backend.Connections = session.ConnectionsOf(transport.New(transport.Options{
 		Audit: transport.FileAudit(b.TempDir() + "/audit.jsonl"), Getenv: func(string) string { return "" },
 		Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			if address == "10.20.0.101:443" {

@@ -20,7 +20,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/transport"
 )
@@ -45,7 +45,7 @@ type server struct {
 }
 
 // overSSH is collecttest.Replay through the whole transport.
-func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtures.Spoil) (*collect.Env, *distant) {
+func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtures.Spoil) (*session.Env, *distant) {
 	t.Helper()
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: spoil})
 	cluster, _ := collecttest.Behind(t, env)
@@ -79,7 +79,7 @@ func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtu
 	}
 	pool := transport.New(transport.Options{Audit: transport.MemoryAudit(), Getenv: func(string) string { return "" }, Dial: d.Dial})
 	far := *replay
-	far.Connections = collect.ConnectionsOf(pool)
+	far.Connections = session.ConnectionsOf(pool)
 	far.Host = func(ctx context.Context, name string, role allowlist.Role) (*transport.Host, error) {
 		h, err := replay.Host(ctx, name, role)
 		if err == nil {
@@ -87,7 +87,7 @@ func overSSH(t testing.TB, sc fixtures.Scenario, trip time.Duration, spoil fixtu
 		}
 		return h, err
 	}
-	env.Open = func(string) (*collect.Backend, error) { return &far, nil }
+	env.Open = func(string) (*session.Backend, error) { return &far, nil }
 	t.Cleanup(func() {
 		_ = pool.Close()
 		d.wg.Wait()

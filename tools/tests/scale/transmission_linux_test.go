@@ -19,7 +19,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/transport"
 )
@@ -70,7 +70,7 @@ func TestRealTransmissionCountsOneLoginForEachEndpoint(t *testing.T) {
 	env, nodes := overSSH(t, scenarios.Cluster(t, "probes-healthy"), 0, nil)
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.Probes, backend.Reload, backend.History = "", "", nil, t.TempDir()
-	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{
+	backend.Connections = session.ConnectionsOf(transport.New(transport.Options{
 		Audit: transport.MemoryAudit(), Getenv: func(string) string { return "" },
 		Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
 			if server, ok := servers[address]; ok {

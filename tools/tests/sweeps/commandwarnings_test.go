@@ -14,9 +14,9 @@ import (
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/imageupdates"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -86,7 +86,7 @@ func textOfJSON(document []byte) string {
 }
 
 // outputsOf returns a result as JSON, and each part of it as MCP sends it to a large and a small model.
-func outputsOf(t *testing.T, env *collect.Env, tool toolkit.Tool, args string, r show.Tabler) map[string]string {
+func outputsOf(t *testing.T, env *session.Env, tool toolkit.Tool, args string, r show.Tabler) map[string]string {
 	whole, err := toolkit.Encode(r)
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +115,7 @@ func outputsOf(t *testing.T, env *collect.Env, tool toolkit.Tool, args string, r
 }
 
 // compareWarnings returns how many warnings it has looked for.
-func compareWarnings(t *testing.T, env *collect.Env, tool toolkit.Tool, args string) (compared int) {
+func compareWarnings(t *testing.T, env *session.Env, tool toolkit.Tool, args string) (compared int) {
 	r, err := tool.Call(t.Context(), env, json.RawMessage(args))
 	if err != nil { // the sample is about something that this cluster lacks
 		return 0
@@ -180,7 +180,7 @@ func TestEachPartOfALargeStackSendsCommandsWithTheirWarnings(t *testing.T) {
 	t.Parallel()
 	env := exchangeEnv(t, "images-on-a-host")
 	for size := 50; size < 70; size++ { // so that a part ends at each of the stack's fields
-		tool := harness.NewTool("pending_updates", "", "", func(*collect.Session, toolkit.Common) (*updates.UpdatesList, error) {
+		tool := harness.NewTool("pending_updates", "", "", func(*session.Session, toolkit.Common) (*updates.UpdatesList, error) {
 			return &updates.UpdatesList{Report: imageupdates.Report{OutdatedStacks: []imageupdates.Stack{{
 				Containers: slices.Repeat([]imageupdates.Container{{Name: strings.Repeat("n", 80)}}, size),
 				Advice:     strings.Repeat("Back up first. ", 20), Commands: []string{"docker compose up -d"},

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 )
 
@@ -34,7 +34,7 @@ func (f feature) String() string {
 type features map[feature]bool
 
 // featuresOf collects the findings in answers, and the commands that were sent for them.
-func featuresOf(t *testing.T, env *collect.Env, answers []harness.Exchange) features {
+func featuresOf(t *testing.T, env *session.Env, answers []harness.Exchange) features {
 	all := features{}
 	for _, e := range answers {
 		for _, f := range e.Findings() {

@@ -10,7 +10,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -168,7 +168,7 @@ func TestAHostileNodeName(t *testing.T) {
 			if err == nil {
 				b, _ := toolkit.Encode(r)
 				t.Errorf("%s, a node named %q: %s", tool, name, b)
-			} else if e := collect.AsError(err); e.Code != show.Internal || strings.Contains(e.Message, name) {
+			} else if e := session.AsError(err); e.Code != show.Internal || strings.Contains(e.Message, name) {
 				t.Errorf("%s, a node named %q: %v", tool, name, err)
 			}
 		}

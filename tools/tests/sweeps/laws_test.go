@@ -22,8 +22,8 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -314,7 +314,7 @@ func TestNoPromiseWithoutItsSource(t *testing.T) {
 			}
 			t.Run(name+" "+q.Question, func(t *testing.T) {
 				t.Parallel()
-				ask := func(sc fixtures.Scenario, o fixtures.Options) (string, *collect.Env) {
+				ask := func(sc fixtures.Scenario, o fixtures.Options) (string, *session.Env) {
 					env := collecttest.Replay(t, sc, o)
 					_, p := collecttest.Behind(t, env)
 					p.PermittedNetworks = append(p.PermittedNetworks, netip.MustParsePrefix("10.0.0.0/8"))

@@ -18,7 +18,7 @@ import (
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -107,7 +107,7 @@ func exchangesOf(t *testing.T, name string) []harness.Exchange {
 // guests, VMs without an agent, and both container runtimes.
 var loggingScenarios = []string{"heimlabor", "trouble", "docker-zoo"}
 
-func exchangeEnv(t *testing.T, name string) *collect.Env {
+func exchangeEnv(t *testing.T, name string) *session.Env {
 	sc := fixtures.Scenario{Clock: fixtures.HeimlaborClock, Machines: fixtures.Heimlabor().Machines[1:]}
 	if slices.Contains(scenarios.Names(), name) {
 		sc = scenarios.Cluster(t, name)
@@ -121,7 +121,7 @@ func exchangeEnv(t *testing.T, name string) *collect.Env {
 
 // asked are argument lists for a tool: its questions, and every guest of the
 // cluster's list where it takes one.
-func asked(t *testing.T, env *collect.Env, tool toolkit.Tool, scenario string) []string {
+func asked(t *testing.T, env *session.Env, tool toolkit.Tool, scenario string) []string {
 	out := []string{`{}`, `{"detail":"detailed"}`}
 	isRecorded := !slices.Contains(scenarios.Names(), scenario)
 	if !isRecorded {

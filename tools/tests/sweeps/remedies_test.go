@@ -63,7 +63,7 @@ func adviceDestroysNothing(t *testing.T, name string, all []harness.Exchange) {
 func hints(t *testing.T) (all []string) {
 	t.Helper()
 	hint := regexp.MustCompile(`(?:WithHint\(|Hint: |Hint = |\.hint\()"([^" ](?:[^"\\\n]|\\.)*)"`)
-	for _, folder := range []string{"tools/*.go", "tools/toolkit/*.go", "tools/topics/*/*.go", "tools/collect/*.go", "cmd/pvelens/*.go"} {
+	for _, folder := range []string{"tools/*.go", "tools/toolkit/*.go", "tools/topics/*/*.go", "tools/session/*.go", "tools/collect/*.go", "tools/collect/*/*.go", "cmd/pvelens/*.go"} {
 		files, _ := filepath.Glob(moduleRoot + folder)
 		for _, name := range files {
 			text, err := os.ReadFile(name)

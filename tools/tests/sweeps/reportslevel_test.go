@@ -17,9 +17,9 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -68,7 +68,7 @@ type reportAnswer struct {
 // A homelabAtLevel asks one scenario at one level, and remembers what it learns, as a real profile does.
 type homelabAtLevel struct {
 	t   *testing.T
-	env *collect.Env
+	env *session.Env
 }
 
 func atLevel(t *testing.T, sc fixtures.Scenario, allow allowlist.Reach) homelabAtLevel {

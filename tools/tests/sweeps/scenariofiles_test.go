@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 )
 
 // rightAnswers returns the questions to a cluster and their right answers: a question a
@@ -21,7 +21,7 @@ func rightAnswers(t testing.TB, name string) string {
 }
 
 // useRegistries permits look-ups if a scenario has the entry registries, which then answers them.
-func useRegistries(t testing.TB, env *collect.Env, name string) {
+func useRegistries(t testing.TB, env *session.Env, name string) {
 	t.Helper()
 	backend, err := env.Open("")
 	if err != nil {

@@ -22,8 +22,9 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/containers"
@@ -88,7 +89,7 @@ func sentBySamples(t *testing.T, sc fixtures.Scenario) sentCommands {
 }
 
 // inFixedOrder lets each command take a time of its own on synctest's clock, so that no race decides what is sent.
-func inFixedOrder(t *testing.T, sc fixtures.Scenario) *collect.Env {
+func inFixedOrder(t *testing.T, sc fixtures.Scenario) *session.Env {
 	env := collecttest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		time.Sleep(10*time.Millisecond + time.Duration(crc32.ChecksumIEEE(fmt.Append(nil, machine, c.ID(), c.Values())))%time.Millisecond)
 		return a
@@ -118,8 +119,8 @@ func subjectsOf(t *testing.T, sc fixtures.Scenario) samples.Subjects {
 	}
 	_, profile := collecttest.Behind(t, env)
 	if len(profile.Nodes) > 0 {
-		harness.InSession(t, env, func(s *collect.Session) error {
-			if own := collect.ReadOwnNetworks(s); len(own) > 0 {
+		harness.InSession(t, env, func(s *session.Session) error {
+			if own := networks.ReadOwn(s); len(own) > 0 {
 				subjects.Network, subjects.Address = own[0].String(), own[0].Addr().Next().Next().Next().String()
 			}
 			return nil

@@ -9,8 +9,9 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -48,13 +49,13 @@ func statusKnowsWhatEveryToolKnows(t *testing.T, name string, exchanges []harnes
 }
 
 // scannedStatus also verifies that each check declares the codes it reports.
-func scannedStatus(t *testing.T, env *collect.Env, deep bool) *judge.Status {
+func scannedStatus(t *testing.T, env *session.Env, deep bool) *judge.Status {
 	t.Helper()
 	var status *judge.Status
-	harness.InSession(t, env, func(s *collect.Session) error {
+	harness.InSession(t, env, func(s *session.Session) error {
 		s.Deep = deep
 		j := judge.Judge{Now: s.Judged, Ignore: s.Profile.Ignore, Limits: map[string]judge.Limit{}}
-		j.IgnoresForGuest = func(code, subject string) bool { return collect.IgnoresForGuest(s, code, subject) }
+		j.IgnoresForGuest = func(code, subject string) bool { return inventory.IgnoresForGuest(s, code, subject) }
 		for code, limit := range s.Profile.Thresholds {
 			j.Limits[code] = judge.Limit{Warning: limit.Warning, Critical: limit.Critical}
 		}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/guests"
@@ -16,7 +16,7 @@ import (
 
 // summariesAgreeWithDiagnose: a summary has the verdict and the causes of diagnose, and no warning
 // that diagnose lacks.
-func summariesAgreeWithDiagnose(t *testing.T, env *collect.Env, all []harness.Exchange) {
+func summariesAgreeWithDiagnose(t *testing.T, env *session.Env, all []harness.Exchange) {
 	for _, e := range all {
 		var summary judge.Diagnosis
 		switch r := e.Answer.(type) {

@@ -12,9 +12,9 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/homelab"
@@ -33,7 +33,7 @@ func TestAllToolsAgreeOnWhatStops(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var env *collect.Env
+			var env *session.Env
 			switch name {
 			case "demo":
 				env = harness.ScenarioEnv(t, fixtures.HomelabOnline())
@@ -78,7 +78,7 @@ func TestADNSServerOnANodeThatIsOffIsNoSpare(t *testing.T) {
 }
 
 // compareWithMap leaves out backups, which only a whole scan reads.
-func compareWithMap(t *testing.T, env *collect.Env, graph topology.Graph, subject topology.ID) {
+func compareWithMap(t *testing.T, env *session.Env, graph topology.Graph, subject topology.ID) {
 	impact := graph.Without(subject)
 	var clients []string
 	for _, step := range impact.Steps {

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/why"
@@ -27,7 +27,7 @@ func TestASilentDNSServerExplainsTheNamesThatWereLostWithIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			history := t.TempDir()
-			at := func(ago time.Duration, replies string) *collect.Env {
+			at := func(ago time.Duration, replies string) *session.Env {
 				return harness.WithHistoryAt(t, harness.WithNameServers(t, c.devices, replies), history, ago)
 			}
 			harness.MustCall[*judge.Status](t, at(3*time.Hour, harness.NamesResolve), "status", "{}")

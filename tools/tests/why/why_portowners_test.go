@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/endpoints"
 	"pvelens/tools/topics/why"
@@ -60,13 +60,13 @@ func (n neededServer) failed() *harness.VMHomelab {
 }
 
 // neverSeen returns the homelab with a baseline that has the connection, but not its server.
-func (n neededServer) neverSeen(t *testing.T, h *harness.VMHomelab) *collect.Env {
+func (n neededServer) neverSeen(t *testing.T, h *harness.VMHomelab) *session.Env {
 	h.Entries["baseline"] = "guest/101 2h route caddy.service " + harness.NotesURL + " http://10.20.0.104:3000 guest/104 notes.service\n" +
 		fmt.Sprintf("guest/104 2h notes.service *:3000\nguest/104 5m once %s:%s notes.service\nguest/%s 5m address %[1]s\n", n.address(), n.port, n.vmid)
 	return harness.ScenarioEnv(t, h.Scenario(t))
 }
 
-func wantOnlyErrorOf(t *testing.T, env *collect.Env, name string) {
+func wantOnlyErrorOf(t *testing.T, env *session.Env, name string) {
 	t.Helper()
 	a := harness.MustCall[*why.DiagnosisReport](t, env, "why", harness.SubjectArgs(harness.NotesURL)).Conclusion
 	shown := fmt.Sprint(a.Sentence, a.Quotes, a.Evidence, a.Next)

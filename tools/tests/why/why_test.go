@@ -9,9 +9,9 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model/impact"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/why"
@@ -35,7 +35,7 @@ func TestWhyKnowsASiteByItsFirstLabel(t *testing.T) {
 		t.Errorf("photos leads to %s", report.Subject)
 	}
 	for _, subject := range []string{"https://fotos.example.com", "phots"} {
-		if _, err := harness.Call(t, env, "why", harness.SubjectArgs(subject)); err == nil || !strings.Contains(collect.AsError(err).Hint, "photos.example.com?") {
+		if _, err := harness.Call(t, env, "why", harness.SubjectArgs(subject)); err == nil || !strings.Contains(session.AsError(err).Hint, "photos.example.com?") {
 			t.Errorf("%s: %v", subject, err)
 		}
 	}
@@ -66,7 +66,7 @@ func TestAmbiguousMatchesCanBePassedBack(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s is not ambiguous", subject)
 		}
-		matches := collect.AsError(err).Choices.Items
+		matches := session.AsError(err).Choices.Items
 		if len(matches) < 2 {
 			t.Errorf("%s: %v", subject, err)
 		}

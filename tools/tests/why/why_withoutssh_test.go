@@ -11,14 +11,14 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/collect"
+	"pvelens/tools/session"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/why"
 )
 
 // withoutSSHTo returns a cluster whose two nodes are online. birch has the proxy, and cedar the application.
-func withoutSSHTo(t *testing.T, silent, response string) *collect.Env {
+func withoutSSHTo(t *testing.T, silent, response string) *session.Env {
 	sc := scenarios.Variant(t, "probes-node-offline", map[string]string{"probes": "* notes.example.org " + response + "\n* * 200\n"})
 	cedar := sc.Machines[0]
 	cedar.Name = "cedar"

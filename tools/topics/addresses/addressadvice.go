@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
 	"pvelens/tools/desktop"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -44,7 +44,7 @@ const (
 
 func looksUnused(c judge.AddressCheck) bool { return c.Verdict == model.Free || c.NoSignOfUse }
 
-func adviceFor(s *collect.Session, b *addressbook.Book, c judge.AddressCheck) (advice AddressAdvice) {
+func adviceFor(s *session.Session, b *addressbook.Book, c judge.AddressCheck) (advice AddressAdvice) {
 	address, err := netip.ParseAddr(c.Address)
 	if err != nil || !looksUnused(c) {
 		return advice
@@ -64,7 +64,7 @@ func adviceFor(s *collect.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	return advice
 }
 
-func (a *AddressAdvice) askForRange(s *collect.Session, b *addressbook.Book, address netip.Addr) {
+func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, address netip.Addr) {
 	command := func(value string) string {
 		line := "pvelens init --dhcp-range " + value
 		if s.Source != "" { // init changes neither the demo nor a recording
@@ -90,7 +90,7 @@ func (a *AddressAdvice) askForRange(s *collect.Session, b *addressbook.Book, add
 	a.steps = append(a.steps, next)
 }
 
-func (a *AddressAdvice) offerDeclaration(s *collect.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
+func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
 	entries := addressbook.Declare(b.Declared, guests)
 	if len(guests) == 0 || len(entries) > mostConciseGuests && !toolkit.Uncut(s, 0) {
 		return
@@ -135,27 +135,27 @@ func (a AddressAdvice) summarise(t show.Table) show.Table {
 	return t
 }
 
-// provenAddress is [collect.Session.Proven], but keeps the problems of this computer's own files.
-func provenAddress(s *collect.Session) {
+// provenAddress is [session.Session.Proven], but keeps the problems of this computer's own files.
+func provenAddress(s *session.Session) {
 	problems := s.Gaps()
 	s.Proven()
 	for _, p := range problems {
 		if p.Cause == show.CauseStateUnsaved {
-			s.Note("", new(collect.Error(p)))
+			s.Note("", new(session.Error(p)))
 		}
 	}
 }
 
 // incompleteBecause makes a result incomplete, and gives it a problem unless one explains that already.
-func incompleteBecause(s *collect.Session, doubt string) {
+func incompleteBecause(s *session.Session, doubt string) {
 	if s.IsComplete() || len(s.Gaps()) == 0 {
-		s.Note("", collect.Errorf(show.Unsupported, "%s", doubt))
+		s.Note("", session.Errorf(show.Unsupported, "%s", doubt))
 	}
 	s.Incomplete()
 }
 
 // notChecked spares a model the list, which the result has already.
-func notChecked(s *collect.Session, missing []string) string {
+func notChecked(s *session.Session, missing []string) string {
 	if len(missing) > 1 && !toolkit.Uncut(s, 0) {
 		return "not checked: see missing"
 	}

@@ -3,10 +3,11 @@ package addresses
 import (
 	"net/netip"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -50,12 +51,12 @@ type checkIPIn struct {
 var CheckIPTool = toolkit.Define("check_ip_availability", "Check whether an IP address is free",
 	"Reports whether an IP address is in_use, reserved, free or unknown, with its owner and the evidence. unknown with no_sign_of_use means that only what is in missing was not checked, so let the user decide. It reserves nothing; to pick an address, use find_free_address.",
 	toolkit.Policy[checkIPIn, *AddressReport]{MaxBytes: toolkit.MaxConcise},
-	func(s *collect.Session, in checkIPIn) (*AddressReport, error) {
-		a, err := collect.ParseAddress(in.Address)
+	func(s *session.Session, in checkIPIn) (*AddressReport, error) {
+		a, err := networks.ParseAddress(in.Address)
 		if err != nil {
 			return nil, err
 		}
-		if err := collect.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())); err != nil {
+		if err := networks.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())); err != nil {
 			return nil, err
 		}
 		b, err := addressbook.Read(s, in.Bridge)

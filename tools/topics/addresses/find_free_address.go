@@ -9,10 +9,12 @@ import (
 	"strings"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
+	"pvelens/tools/collect/networks"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -108,14 +110,14 @@ func (l *FreeList) Proven() (addresses []string, isAll, hasCaveat bool) {
 }
 
 // searchScope returns the networks of which one is searched. If text is a range, that is the one which has it.
-func searchScope(s *collect.Session, text string) (networks []netip.Prefix, within profiles.AddressRange, err error) {
+func searchScope(s *session.Session, text string) (prefixes []netip.Prefix, within profiles.AddressRange, err error) {
 	if !strings.Contains(text, "-") && !profiles.NamesRange(text) {
-		networks, err = collect.ChooseNetworks(s, text)
-		return networks, within, err
+		prefixes, err = networks.Choose(s, text)
+		return prefixes, within, err
 	}
 	ranges, err := profiles.ParseAddressRanges(text, nil)
 	if err != nil || len(ranges) != 1 {
-		return nil, within, collect.Errorf(show.InvalidArgument, "%v", cmp.Or(err, errors.New("only one range can be searched"))).
+		return nil, within, session.Errorf(show.InvalidArgument, "%v", cmp.Or(err, errors.New("only one range can be searched"))).
 			WithHint("write a network as 10.0.0.0/24, or a range as 10.0.0.20-40")
 	}
 	within = ranges[0]
@@ -124,9 +126,9 @@ func searchScope(s *collect.Session, text string) (networks []netip.Prefix, with
 			return []netip.Prefix{n}, within, nil
 		}
 	}
-	permitted := func(a netip.Addr) error { return collect.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())) }
+	permitted := func(a netip.Addr) error { return networks.CheckPermitted(s, netip.PrefixFrom(a, a.BitLen())) }
 	return nil, within, cmp.Or(permitted(within.First), permitted(within.Last),
-		error(collect.Errorf(show.InvalidArgument, "%s spans several of permitted_networks", within)))
+		error(session.Errorf(show.InvalidArgument, "%s spans several of permitted_networks", within)))
 }
 
 type findFreeIn struct {
@@ -141,21 +143,21 @@ type findFreeIn struct {
 var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP address",
 	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
 	toolkit.Policy[findFreeIn, *FreeList]{MaxBytes: toolkit.MaxConcise / 2},
-	func(s *collect.Session, in findFreeIn) (*FreeList, error) {
-		networks, within, err := searchScope(s, in.Network)
+	func(s *session.Session, in findFreeIn) (*FreeList, error) {
+		prefixes, within, err := searchScope(s, in.Network)
 		if err != nil {
 			return nil, err
 		}
 		first := within.First
 		if in.After != "" {
-			if first, err = collect.ParseAddress(in.After); err != nil {
+			if first, err = networks.ParseAddress(in.After); err != nil {
 				return nil, err
 			}
-			network := model.Find(networks, func(n netip.Prefix) bool { return n.Contains(first) })
+			network := model.Find(prefixes, func(n netip.Prefix) bool { return n.Contains(first) })
 			if network == nil {
-				return nil, collect.Errorf(show.InvalidArgument, "after must be an address in %s", strings.Join(show.Texts(networks), " or "))
+				return nil, session.Errorf(show.InvalidArgument, "after must be an address in %s", strings.Join(show.Texts(prefixes), " or "))
 			}
-			networks, first = []netip.Prefix{*network}, first.Next()
+			prefixes, first = []netip.Prefix{*network}, first.Next()
 			if first.Less(within.First) {
 				first = within.First
 			}
@@ -164,13 +166,13 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 		if err != nil {
 			return nil, err
 		}
-		network := b.MainNetwork(networks)
+		network := b.MainNetwork(prefixes)
 		var found addressbook.SearchResult
-		collect.Together(func() { found = b.SearchUpTo(network, first, within.Last, in.Count) }, b.ReadVMIDRules)
+		concurrent.Together(func() { found = b.SearchUpTo(network, first, within.Last, in.Count) }, b.ReadVMIDRules)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
 		newGuests, gap := b.NewGuests(show.Each(found.Free, netip.MustParseAddr))
 		out.NewGuests, out.VMIDNote, out.VMIDsUsedUp = newGuests, gap.Sentence, gap.IsUsedUp
-		out.OtherNetworks = show.Texts(show.Only(networks, func(n netip.Prefix) bool { return n != network }))
+		out.OtherNetworks = show.Texts(show.Only(prefixes, func(n netip.Prefix) bool { return n != network }))
 		if out.wanted = in.Count; within.First.IsValid() {
 			out.Range = within.String()
 		}

@@ -7,12 +7,14 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -66,9 +68,9 @@ func cutByAddress(rows []model.AddressRow, offset, limit int) ([]model.AddressRo
 }
 
 // outsideOf names the addresses that the list of guests has, and that none of some networks contains.
-func outsideOf(s *collect.Session, networks []netip.Prefix, guest string) (lines []string) {
-	known := guestaddresses.Open(s, collect.LastInventory(s))
-	for _, p := range guestaddresses.Guests(collect.LastInventory(s)) {
+func outsideOf(s *session.Session, networks []netip.Prefix, guest string) (lines []string) {
+	known := guestaddresses.Open(s, inventory.Last(s))
+	for _, p := range guestaddresses.Guests(inventory.Last(s)) {
 		for _, text := range known.Listed(p).Addresses {
 			address, err := netip.ParseAddr(text)
 			isInside := slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(address) })
@@ -173,17 +175,17 @@ func addressesInShort(rows []model.AddressRow) string {
 type listAddressesIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Network string       `json:"network,omitempty" help:"only this network (CIDR); default: all permitted ones" pos:"true"`
-	Guest   collect.Text `json:"guest,omitempty" help:"only this guest"`
-	Observe bool         `json:"observe,omitempty" help:"also query running guests and their containers (slower)"`
+	Network string         `json:"network,omitempty" help:"only this network (CIDR); default: all permitted ones" pos:"true"`
+	Guest   inventory.Text `json:"guest,omitempty" help:"only this guest"`
+	Observe bool           `json:"observe,omitempty" help:"also query running guests and their containers (slower)"`
 }
 
 // ListAddressesTool is the tool list_addresses.
 var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresses",
 	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
 	toolkit.Policy[listAddressesIn, *AddressList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(addressColumns, "address")},
-	func(s *collect.Session, in listAddressesIn) (*AddressList, error) {
-		networks, err := collect.ChooseNetworks(s, in.Network)
+	func(s *session.Session, in listAddressesIn) (*AddressList, error) {
+		networks, err := networks.Choose(s, in.Network)
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +195,7 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 		}
 		view, guest := in.View(), ""
 		if in.Guest != "" {
-			p, err := collect.LastInventory(s).Find(in.Guest)
+			p, err := inventory.Last(s).Find(in.Guest)
 			if err != nil {
 				return nil, err
 			}

@@ -4,13 +4,14 @@ import (
 	"net/netip"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -42,14 +43,14 @@ func (r *machineAddress) Proven() (addresses []string, isAll, hasCaveat bool) {
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
 var MachineAddressTool = toolkit.Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
 	toolkit.Policy[lookup.NameIn, *machineAddress]{ForPeople: true},
-	func(s *collect.Session, in lookup.NameIn) (*machineAddress, error) {
+	func(s *session.Session, in lookup.NameIn) (*machineAddress, error) {
 		inv, match, err := lookup.FindDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
 		}
 		m := match.Machine
 		if m == nil || match.Kind == userinput.KindStorage {
-			return nil, collect.Errorf(show.InvalidArgument, "%s is a %s", show.ID(match.Name), match.Kind).WithHint("run %s", toolkit.Suggestion(s, "show", match.Name))
+			return nil, session.Errorf(show.InvalidArgument, "%s is a %s", show.ID(match.Name), match.Kind).WithHint("run %s", toolkit.Suggestion(s, "show", match.Name))
 		}
 		out, who := &machineAddress{Subject: m.Subject, Addresses: []string{}}, m.Who
 		if !match.IsMachine() || m.Guest == nil {
@@ -105,7 +106,7 @@ func whereabouts(match locate.Match, m *locate.Machine) string {
 }
 
 // onLAN returns those of some containers that have an address of their own, or had one when they last worked.
-func onLAN(s *collect.Session, m *locate.Machine, containers []services.Service) []services.Service {
+func onLAN(s *session.Session, m *locate.Machine, containers []services.Service) []services.Service {
 	remembered, _ := baseline.Known(s.Isolated())
 	known := services.FindLANContainers([]services.Host{m.Host}, remembered)
 	return show.Only(m.Services, func(c services.Service) bool {
@@ -114,7 +115,7 @@ func onLAN(s *collect.Session, m *locate.Machine, containers []services.Service)
 }
 
 // addressesOfContainers leaves out the address of a stopped one if a guest or node has taken it over, and says so.
-func addressesOfContainers(s *collect.Session, inv *collect.Inventory, containers []services.Service) (addresses []string, note string) {
+func addressesOfContainers(s *session.Session, inv *inventory.Inventory, containers []services.Service) (addresses []string, note string) {
 	listed := guestaddresses.Listing{Addresses: []string{}}
 	for _, c := range show.Only(containers, func(c services.Service) bool { return c.LANAddress.IsValid() }) {
 		var holder string
@@ -133,9 +134,9 @@ func addressesOfContainers(s *collect.Session, inv *collect.Inventory, container
 }
 
 // AddressesOfGuest asks a running guest for what its node cannot see.
-func AddressesOfGuest(s *collect.Session, inv *collect.Inventory, p *collect.Place) guestaddresses.Listing {
+func AddressesOfGuest(s *session.Session, inv *inventory.Inventory, p *inventory.Place) guestaddresses.Listing {
 	known := guestaddresses.Open(s, inv)
-	known.ReadFromNodes([]*collect.Place{p})
+	known.ReadFromNodes([]*inventory.Place{p})
 	known.ReadFromGuest(p)
 	known.Save()
 	return known.Listed(p)

@@ -5,8 +5,12 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -66,17 +70,17 @@ func (l *CoverageList) rowCount() string {
 type backupCoverageIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest     collect.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
-	Verdict   string       `json:"verdict,omitempty" help:"only guests with this verdict" enum:"fresh,late,recent,stale,never,unknown"`
-	Uncovered bool         `json:"uncovered,omitempty" help:"only guests that are not in any enabled backup job"`
-	Archives  bool         `json:"archives,omitempty" help:"list the backups on each storage; false checks only the jobs" default:"true"`
+	Guest     inventory.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
+	Verdict   string         `json:"verdict,omitempty" help:"only guests with this verdict" enum:"fresh,late,recent,stale,never,unknown"`
+	Uncovered bool           `json:"uncovered,omitempty" help:"only guests that are not in any enabled backup job"`
+	Archives  bool           `json:"archives,omitempty" help:"list the backups on each storage; false checks only the jobs" default:"true"`
 }
 
 // backedUp judges the backups of every cluster, or of that with a guest or node; only is the
 // guest's VMID, or 0. With a node, it keeps that node's guests, and the findings about all jobs
 // of its cluster, since they can affect it.
-func backedUp(s *collect.Session, guest collect.Text, node string, archives bool) (reports []judge.BackupReport, only int, err error) {
-	inv, err := collect.ReadInventory(s, collect.NeedCluster|collect.NeedConfigs|collect.NeedPools|collect.NeedLive)
+func backedUp(s *session.Session, guest inventory.Text, node string, archives bool) (reports []judge.BackupReport, only int, err error) {
+	inv, err := collect.ReadInventory(s, inventory.NeedCluster|inventory.NeedConfigs|inventory.NeedPools|inventory.NeedLive)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -92,11 +96,11 @@ func backedUp(s *collect.Session, guest collect.Text, node string, archives bool
 		if err := lookup.RequireOnNode(p, at); err != nil {
 			return nil, 0, err
 		}
-		clusters, only = []*collect.Cluster{p.In}, p.VMID
+		clusters, only = []*inventory.Cluster{p.In}, p.VMID
 	}
 	reports = backupsOf(s, inv, clusters, archives)
 	if node != "" {
-		collect.MissOldFiles(s, clusters[0]) // without quorum, a guest may have moved
+		inventory.MissOldFiles(s, clusters[0]) // without quorum, a guest may have moved
 		reports[0].Guests = show.Only(reports[0].Guests, func(g model.GuestBackup) bool { return at.Wants(g.Node) })
 		if len(reports[0].Guests) == 0 {
 			return nil, only, nil // no job affects an empty node
@@ -120,9 +124,9 @@ func tallyOf(reports []judge.BackupReport, only int) model.BackupTally {
 }
 
 // backupsOf reads and judges the backups of clusters, side by side.
-func backupsOf(s *collect.Session, inv *collect.Inventory, clusters []*collect.Cluster, archives bool) []judge.BackupReport {
-	return collect.Each(clusters, func(c *collect.Cluster) judge.BackupReport {
-		return toolkit.JudgeOf(s).Backups(collect.ReadBackups(s, inv, c, archives))
+func backupsOf(s *session.Session, inv *inventory.Inventory, clusters []*inventory.Cluster, archives bool) []judge.BackupReport {
+	return concurrent.Each(clusters, func(c *inventory.Cluster) judge.BackupReport {
+		return toolkit.JudgeOf(s).Backups(backupdata.Read(s, inv, c, archives))
 	})
 }
 
@@ -134,7 +138,7 @@ var BackupCoverageTool = toolkit.Define("backup_coverage", "Check that every gue
 		FirstToGo:  "Storages:1 Findings:3 Jobs:3 Items:1",
 		Postscript: (*CoverageList).postscript,
 	},
-	func(s *collect.Session, in backupCoverageIn) (*CoverageList, error) {
+	func(s *session.Session, in backupCoverageIn) (*CoverageList, error) {
 		reports, only, err := backedUp(s, in.Guest, "", in.Archives)
 		if err != nil {
 			return nil, err

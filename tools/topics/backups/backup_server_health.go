@@ -5,9 +5,12 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -29,18 +32,18 @@ type backupServerHealthIn struct {
 var BackupServerHealthTool = toolkit.Define("backup_server_health", "Check Proxmox Backup Server",
 	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified. For the backups of a guest, use backup_coverage.",
 	toolkit.Policy[backupServerHealthIn, *BackupServerList]{MaxBytes: toolkit.MaxConcise, FirstToGo: "Servers.Groups:12 Findings:6 Servers.Groups:3"},
-	func(s *collect.Session, in backupServerHealthIn) (*BackupServerList, error) {
+	func(s *session.Session, in backupServerHealthIn) (*BackupServerList, error) {
 		entries, err := lookup.ChooseBackupServers(s, in.Server)
 		if err != nil {
 			return nil, err
 		}
-		var inv *collect.Inventory
+		var inv *inventory.Inventory
 		if len(entries) > 0 {
 			// The nodes only add which jobs write to the server, which must work without them.
-			inv, err = collect.ReadInventoryIfAny(s.Isolated(), collect.NeedCluster|collect.NeedPools)
+			inv, err = collect.ReadInventoryIfAny(s.Isolated(), inventory.NeedCluster|inventory.NeedPools)
 			s.Note("", err)
 		}
-		out := &BackupServerList{Servers: collect.Each(entries, func(e *collect.Entry) judge.BackupServerHealth {
+		out := &BackupServerList{Servers: concurrent.Each(entries, func(e *session.Entry) judge.BackupServerHealth {
 			return scan.BackupServer(s, toolkit.JudgeOf(s), inv, e)
 		})}
 		var findings []*judge.Finding

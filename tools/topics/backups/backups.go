@@ -3,10 +3,13 @@ package backups
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -14,8 +17,8 @@ import (
 type backupsIn struct {
 	toolkit.Common
 	toolkit.PagedForPeople
-	Guest collect.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
-	Node  string       `json:"node,omitempty" help:"only guests on this node"`
+	Guest inventory.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
+	Node  string         `json:"node,omitempty" help:"only guests on this node"`
 }
 
 // Backups tells who has a fresh backup: Sentence is the answer, and those without
@@ -47,7 +50,7 @@ type GuestBackup struct {
 var BackupsTool = toolkit.Define("backups", "Show when each guest was last backed up",
 	"Shows each guest's last backup, the last two weeks day by day, and how many independent copies exist. Exits with status 1 if a backup needs attention. For another period, use list-backups --since; for jobs and storages, backup-coverage.",
 	toolkit.Policy[backupsIn, *Backups]{ForPeople: true, Columns: column.Describe(backupColumns, "guest")},
-	func(s *collect.Session, in backupsIn) (*Backups, error) {
+	func(s *session.Session, in backupsIn) (*Backups, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Node, true)
 		if err != nil {
 			return nil, err
@@ -128,8 +131,8 @@ func (l *Backups) NeedsYou() bool {
 }
 
 // OfGuest reads the backups of a guest's cluster for a question about that guest.
-func OfGuest(s *collect.Session, inv *collect.Inventory, guest *collect.Place) *model.Backups {
-	view := collect.FocusedOn(s, guest)
+func OfGuest(s *session.Session, inv *inventory.Inventory, guest *inventory.Place) *model.Backups {
+	view := storages.FocusedOn(s, guest)
 	defer s.Inherit(view)
-	return collect.ReadBackups(view, inv, guest.In, true)
+	return backupdata.Read(view, inv, guest.In, true)
 }

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -110,17 +112,17 @@ func archivesInShort(rows []model.Archive, storages []model.ReadStorage) string 
 type listBackupsIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest   collect.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
-	Storage string       `json:"storage,omitempty" help:"only this backup storage"`
-	Node    string       `json:"node,omitempty" help:"only storages available on this node"`
-	Since   string       `json:"since,omitempty" help:"such as 7d or yesterday"`
+	Guest   inventory.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
+	Storage string         `json:"storage,omitempty" help:"only this backup storage"`
+	Node    string         `json:"node,omitempty" help:"only storages available on this node"`
+	Since   string         `json:"since,omitempty" help:"such as 7d or yesterday"`
 }
 
 // ListBackupsTool is the tool list_backups.
 var ListBackupsTool = toolkit.Define("list_backups", "List backup archives",
 	"Lists the backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. Use it to see what can be restored and from when. To find guests without a current backup, use backup_coverage.",
 	toolkit.Policy[listBackupsIn, *BackupList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1"},
-	toolkit.With(toolkit.Inventory(collect.NeedCluster|collect.NeedConfigs|collect.NeedPools|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in listBackupsIn) (*BackupList, error) {
+	toolkit.With(toolkit.Inventory(inventory.NeedCluster|inventory.NeedConfigs|inventory.NeedPools|inventory.NeedLive), func(s *session.Session, inv *inventory.Inventory, in listBackupsIn) (*BackupList, error) {
 		only, at, clusters, err := lookup.GuestAndNode(inv, in.Guest, in.Node)
 		if err != nil {
 			return nil, err
@@ -136,7 +138,7 @@ var ListBackupsTool = toolkit.Define("list_backups", "List backup archives",
 		var names []string
 		reader := s
 		if in.Storage != "" {
-			reader = collect.FocusedOn(s, nil, in.Storage)
+			reader = storages.FocusedOn(s, nil, in.Storage)
 			defer s.Inherit(reader)
 		}
 		for _, r := range backupsOf(reader, inv, clusters, true) {
@@ -166,10 +168,10 @@ var ListBackupsTool = toolkit.Define("list_backups", "List backup archives",
 		}
 		if !known {
 			hint := cmp.Or(show.DidYouMean(in.Storage, names), "list_storage --content backup lists the backup storages")
-			return nil, collect.Errorf(show.NotFound, "no backup storage named %s", in.Storage).WithHint("%s", hint)
+			return nil, session.Errorf(show.NotFound, "no backup storage named %s", in.Storage).WithHint("%s", hint)
 		}
 		if _, err := inv.Find(in.Guest); only != 0 && err != nil && len(rows) == 0 {
-			return nil, collect.Errorf(show.NotFound, "no guest or backup has VMID %d", only).WithHint("list_guests lists all guests")
+			return nil, session.Errorf(show.NotFound, "no guest or backup has VMID %d", only).WithHint("list_guests lists all guests")
 		}
 		show.Sort(out.Guests, model.CompareBackups)
 		rows = slices.DeleteFunc(rows, func(a model.Archive) bool { return a.Created != nil && a.Created.Before(since) })

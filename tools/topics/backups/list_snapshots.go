@@ -5,11 +5,14 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestlook"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -156,18 +159,18 @@ func snapshotBranches(snapshots []model.Snapshot) []string {
 type listSnapshotsIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest      collect.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
-	Node       string       `json:"node,omitempty" help:"only guests on this node"`
-	Impossible bool         `json:"impossible,omitempty" help:"include guests that cannot be snapshotted, with the reason"`
+	Guest      inventory.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
+	Node       string         `json:"node,omitempty" help:"only guests on this node"`
+	Impossible bool           `json:"impossible,omitempty" help:"include guests that cannot be snapshotted, with the reason"`
 }
 
 // ListSnapshotsTool is the tool list_snapshots.
 var ListSnapshotsTool = toolkit.Define("list_snapshots", "List snapshots",
 	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. Use it to find a rollback point or forgotten snapshots; with a guest, detail=detailed adds descriptions. For backups, use list_backups.",
 	toolkit.Policy[listSnapshotsIn, *SnapshotList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1", Columns: column.Describe(snapshotColumns, "snapshot")},
-	toolkit.With(toolkit.Inventory(collect.NeedConfigs|collect.NeedCluster), snapshotList))
+	toolkit.With(toolkit.Inventory(inventory.NeedConfigs|inventory.NeedCluster), snapshotList))
 
-func snapshotList(s *collect.Session, inv *collect.Inventory, in listSnapshotsIn) (*SnapshotList, error) {
+func snapshotList(s *session.Session, inv *inventory.Inventory, in listSnapshotsIn) (*SnapshotList, error) {
 	places, err := lookup.Guests(s, inv, in.Guest, in.Node)
 	if err != nil {
 		return nil, err
@@ -186,9 +189,9 @@ func snapshotList(s *collect.Session, inv *collect.Inventory, in listSnapshotsIn
 	})
 	if s.Detailed && in.Guest != "" && len(rows) > 0 {
 		p := places[0]
-		model.Describe(rows[0].Snapshots, collect.Tell(s, p.In.Server, "snapshot-notes", parse.SnapshotNotes, p.Node, fmt.Sprint(p.VMID)).Value)
+		model.Describe(rows[0].Snapshots, session.Tell(s, p.In.Server, "snapshot-notes", parse.SnapshotNotes, p.Node, fmt.Sprint(p.VMID)).Value)
 	} else if s.Detailed && len(rows) > 0 {
-		s.Note("", collect.Errorf(show.Unsupported, "snapshot descriptions are read for one guest at a time").WithHint("name a guest"))
+		s.Note("", session.Errorf(show.Unsupported, "snapshot descriptions are read for one guest at a time").WithHint("name a guest"))
 	}
 	model.SortGuestSnapshots(rows)
 	if out.view.Selects() {
@@ -209,15 +212,15 @@ func snapshotList(s *collect.Session, inv *collect.Inventory, in listSnapshotsIn
 }
 
 // snapshotsOf sums up the snapshots of guests and judges them.
-func snapshotsOf(s *collect.Session, places []*collect.Place) ([]model.GuestSnapshots, []*judge.Finding) {
+func snapshotsOf(s *session.Session, places []*inventory.Place) ([]model.GuestSnapshots, []*judge.Finding) {
 	j := toolkit.JudgeOf(s)
 	out, findings := make([]model.GuestSnapshots, len(places)), make([][]*judge.Finding, len(places))
-	collect.Parallel(places, func(i int, p *collect.Place) {
+	concurrent.Parallel(places, func(i int, p *inventory.Place) {
 		var storages []parse.StorageConfig
-		if c := p.In; c.Cluster != nil && c.Has(collect.NeedCluster) {
+		if c := p.In; c.Cluster != nil && c.Has(inventory.NeedCluster) {
 			storages = c.Cluster.Storages
 		}
-		out[i], findings[i] = j.GuestSnapshots(p.Subject(), p.Guest, *p.Config, collect.ReadSnapshots(s, p), storages)
+		out[i], findings[i] = j.GuestSnapshots(p.Subject(), p.Guest, *p.Config, guestlook.ReadSnapshots(s, p), storages)
 	})
 	return out, slices.Concat(findings...)
 }

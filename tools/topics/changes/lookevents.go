@@ -9,11 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/watch"
@@ -21,7 +22,7 @@ import (
 
 // lookEventsOf adds to the events what differs between earlier looks, and between the last
 // one and now where toNow is set.
-func lookEventsOf(s *collect.Session, inv *collect.Inventory, since, until time.Time, toNow, alone bool, events []model.Event, sites outages) (all []model.Event, unseen []string) {
+func lookEventsOf(s *session.Session, inv *inventory.Inventory, since, until time.Time, toNow, alone bool, events []model.Event, sites outages) (all []model.Event, unseen []string) {
 	t := lookTeller{alone: alone, names: toolkit.NamesIn(inv), events: events, renamed: map[string]int64{}, outages: sites, formerNames: inv.FormerNames()}
 	if len(inv.Clusters) == 1 {
 		t.only = inv.Clusters[0].Name + "/"

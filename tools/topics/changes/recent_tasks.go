@@ -9,10 +9,14 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/logread"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -146,22 +150,22 @@ func (l *TaskList) withLogCommands(t show.Table) show.Table {
 type recentTasksIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest  collect.Text `json:"guest,omitempty" help:"only this guest (VMID or name)" pos:"true"`
-	Node   string       `json:"node,omitempty" help:"one node or backup server"`
-	Type   string       `json:"type,omitempty" help:"only this type, such as vzdump or qmigrate" max:"40"`
-	Failed bool         `json:"failed,omitempty" help:"only tasks that failed"`
-	Since  string       `json:"since,omitempty" help:"such as 7d or yesterday; default 48h"`
-	Hours  int          `json:"hours,omitempty" help:"since, in hours" min:"1" max:"8760"`
+	Guest  inventory.Text `json:"guest,omitempty" help:"only this guest (VMID or name)" pos:"true"`
+	Node   string         `json:"node,omitempty" help:"one node or backup server"`
+	Type   string         `json:"type,omitempty" help:"only this type, such as vzdump or qmigrate" max:"40"`
+	Failed bool           `json:"failed,omitempty" help:"only tasks that failed"`
+	Since  string         `json:"since,omitempty" help:"such as 7d or yesterday; default 48h"`
+	Hours  int            `json:"hours,omitempty" help:"since, in hours" min:"1" max:"8760"`
 }
 
 // start returns the time of the oldest task to list.
-func (in recentTasksIn) start(s *collect.Session) (time.Time, error) {
+func (in recentTasksIn) start(s *session.Session) (time.Time, error) {
 	const defaultHours = 48
 	switch {
 	case in.Since == "":
 		return s.Judged.Add(-time.Duration(cmp.Or(in.Hours, defaultHours)) * time.Hour), nil
 	case in.Hours != 0:
-		return time.Time{}, collect.Errorf(show.InvalidArgument, "give either %s or %s, not both", toolkit.ArgumentName(s.Env, "since"), toolkit.ArgumentName(s.Env, "hours"))
+		return time.Time{}, session.Errorf(show.InvalidArgument, "give either %s or %s, not both", toolkit.ArgumentName(s.Env, "since"), toolkit.ArgumentName(s.Env, "hours"))
 	}
 	return toolkit.ParseSince(s, in.Since)
 }
@@ -172,14 +176,14 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 		"the reason for a failure. Use it to see what failed or who did something. For configuration "+
 		"changes, use what_changed.",
 	toolkit.Policy[recentTasksIn, *TaskList]{MaxBytes: toolkit.MaxList},
-	func(s *collect.Session, in recentTasksIn) (*TaskList, error) {
+	func(s *session.Session, in recentTasksIn) (*TaskList, error) {
 		since, err := in.start(s)
 		if err != nil {
 			return nil, err
 		}
-		var need collect.Need
+		var need inventory.Need
 		if in.Guest != "" {
-			need = collect.NeedConfigs // the name may stand nowhere else
+			need = inventory.NeedConfigs // the name may stand nowhere else
 		}
 		if in.Node == "" && namesOnlyABackupServer(s, in.Guest) {
 			in.Guest, in.Node = "", model.HostSubject(lookup.BackupServerNamed(s, string(in.Guest)).Dest)
@@ -190,7 +194,7 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 		}
 		inv := hosts.Inv
 		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.Logs().AllowAny() == nil, flags: toolkit.ProfileFlags(s)}
-		out.labels = judge.GuestLabels(toolkit.InventoryGuests(collect.LastInventory(s)))
+		out.labels = judge.GuestLabels(toolkit.InventoryGuests(inventory.Last(s)))
 		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
 			return out, out.ofBackupServers(s, hosts, in, since)
 		}
@@ -208,7 +212,7 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 			rows = slices.DeleteFunc(rows, func(r model.Task) bool { return !concerns(&r, only) })
 			guest := in.Guest
 			if at.Node != "" {
-				guest += " on " + collect.Text(at.Node)
+				guest += " on " + inventory.Text(at.Node)
 			}
 			// A deleted guest, or a node that it has left, is valid only while it has tasks.
 			place, err := inv.Find(guest)
@@ -232,7 +236,7 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 		return out, nil
 	})
 
-func (l *TaskList) setRows(s *collect.Session, rows []model.Task, in recentTasksIn) {
+func (l *TaskList) setRows(s *session.Session, rows []model.Task, in recentTasksIn) {
 	l.Counts = model.CountTasks(rows)
 	l.unread = len(rows) == 0 && !slices.ContainsFunc(l.Windows, func(w model.TaskWindow) bool { return w.Read })
 	if in.Failed {
@@ -247,7 +251,7 @@ func (l *TaskList) setRows(s *collect.Session, rows []model.Task, in recentTasks
 
 // referToTaskLogs says where the reason for a failed backup is, if the logs of its guests lack it.
 // No command filters the log of a backup task, so only get_logs reads that.
-func (l *TaskList) referToTaskLogs(s *collect.Session) {
+func (l *TaskList) referToTaskLogs(s *session.Session) {
 	where := "in Proxmox"
 	if l.namesLogs {
 		where = show.Either(s.Env.Uncut, "with pvelens logs", "with get_logs")
@@ -261,11 +265,11 @@ func (l *TaskList) referToTaskLogs(s *collect.Session) {
 
 // namesOnlyABackupServer reports whether a name that was given as a guest is meant as a backup
 // server's, as in `pvelens tasks pbs`.
-func namesOnlyABackupServer(s *collect.Session, name collect.Text) bool {
+func namesOnlyABackupServer(s *session.Session, name inventory.Text) bool {
 	if lookup.BackupServerNamed(s, string(name)) == nil {
 		return false
 	}
-	inv, err := collect.ReadInventory(s.Isolated(), collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s.Isolated(), inventory.NeedConfigs)
 	if err == nil {
 		_, err = inv.Find(name)
 	}
@@ -274,7 +278,7 @@ func namesOnlyABackupServer(s *collect.Session, name collect.Text) bool {
 
 // ofBackupServers lists their tasks. A guest is the ID of a backup group there, and a type can be
 // its beginning, so that sync includes syncjob.
-func (l *TaskList) ofBackupServers(s *collect.Session, hosts lookup.HostChoice, in recentTasksIn, since time.Time) error {
+func (l *TaskList) ofBackupServers(s *session.Session, hosts lookup.HostChoice, in recentTasksIn, since time.Time) error {
 	taskType := strings.NewReplacer("vzdump", "backup", "verify", "verif", "gc", "garbage").Replace(strings.ToLower(in.Type))
 	matches := func(kind, id string) bool {
 		isOfGuest := in.Guest == "" || strings.Contains(strings.ReplaceAll(id, ":", "/")+"/", "/"+string(in.Guest)+"/")
@@ -289,7 +293,7 @@ func (l *TaskList) ofBackupServers(s *collect.Session, hosts lookup.HostChoice, 
 		rows = append(rows, model.TaskRows(v, since)...)
 	}
 	if !known {
-		return collect.Errorf(show.NotFound, "no backup server task matches %s", show.Quote(show.Join(" ", in.Type, string(in.Guest)))).
+		return session.Errorf(show.NotFound, "no backup server task matches %s", show.Quote(show.Join(" ", in.Type, string(in.Guest)))).
 			WithHint("give a VMID or a host's backup ID; common types are backup, sync, verify, prune and gc")
 	}
 	model.SortTasks(rows)
@@ -312,7 +316,7 @@ func tasksOfType(rows []model.Task, taskType string) ([]model.Task, error) {
 		return rows, nil
 	}
 	hint := cmp.Or(show.DidYouMean(taskType, model.TaskTypes()), "common types are vzdump, qmstart, vzstart and qmigrate")
-	return nil, collect.Errorf(show.NotFound, "no task has the type %s", show.ID(taskType)).WithHint("%s", hint)
+	return nil, session.Errorf(show.NotFound, "no task has the type %s", show.ID(taskType)).WithHint("%s", hint)
 }
 
 // concerns reports whether a task is about a guest; of a backup of many, those
@@ -325,12 +329,12 @@ func concerns(r *model.Task, vmid int) bool {
 }
 
 // taskRowsOf reads the tasks of a cluster's nodes, or of one, at once.
-func taskRowsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, at collect.Site, since time.Time) ([]model.Task, []model.TaskWindow) {
+func taskRowsOf(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster, at inventory.Site, since time.Time) ([]model.Task, []model.TaskWindow) {
 	var rows []model.Task
 	var windows []model.TaskWindow
 	names := model.GuestNames(c.View(inv))
-	read := func(node string) model.TaskFacts { return collect.ReadTaskFacts(s, inv, c, node, since) }
-	for _, v := range collect.Each(show.Only(c.Nodes(), at.Wants), read) {
+	read := func(node string) model.TaskFacts { return nodestatus.ReadTaskFacts(s, inv, c, node, since) }
+	for _, v := range concurrent.Each(show.Only(c.Nodes(), at.Wants), read) {
 		v.Names = names
 		rows, windows = append(rows, model.TaskRows(v, since)...), append(windows, v.Window(since))
 	}
@@ -343,18 +347,18 @@ func (l *TaskList) guestLabel(cluster string, vmid int, name string) string {
 }
 
 // BackupServerTasks counts the list as rotated, because its older parts are compressed and not read.
-func BackupServerTasks(s *collect.Session, e *collect.Entry) model.TaskFacts {
+func BackupServerTasks(s *session.Session, e *session.Entry) model.TaskFacts {
 	v := model.TaskFacts{Node: model.HostName(e.Dest), Now: s.Judged, Rotated: true}
-	collect.Together(
+	concurrent.Together(
 		func() {
-			list := collect.Tell(s, e, "pbs-tasks", parse.PBSTaskList)
+			list := session.Tell(s, e, "pbs-tasks", parse.PBSTaskList)
 			v.Tasks, v.NotRead = list.Value, list.Why
 			if slices.ContainsFunc(v.Tasks, func(t parse.Task) bool { return t.End == nil }) {
 				v.ProxyCrash = lastProxyCrash(s, e)
 			}
 		},
 		func() {
-			if proc, err := collect.Hear(s, e, "node-proc", parse.ParseNodeProc); err == nil && proc.Uptime != nil {
+			if proc, err := session.Hear(s, e, "node-proc", parse.ParseNodeProc); err == nil && proc.Uptime != nil {
 				v.Boot = s.Begun.Add(-time.Duration(*proc.Uptime) * time.Second).Unix()
 			}
 		},
@@ -363,8 +367,8 @@ func BackupServerTasks(s *collect.Session, e *collect.Entry) model.TaskFacts {
 }
 
 // lastProxyCrash returns when a backup server's proxy last ended abnormally, or 0.
-func lastProxyCrash(s *collect.Session, e *collect.Entry) (at int64) {
-	for _, exit := range collect.Told(s, e, "journal-units", parse.JournalEvents, s.Note).Value.Of(allowlist.EventUnitExit) {
+func lastProxyCrash(s *session.Session, e *session.Entry) (at int64) {
+	for _, exit := range session.Told(s, e, "journal-units", parse.JournalEvents, s.Note).Value.Of(allowlist.EventUnitExit) {
 		if exit.Name == "proxmox-backup-proxy.service" {
 			at = exit.Time
 		}

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/topics/watch"
@@ -129,10 +129,10 @@ func TestUnwritableAuditLogDoesNotBlameTheNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer backend.Connections.Close()
-	backend.Connections = collect.ConnectionsOf(transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())})) // a folder is no log
+	backend.Connections = session.ConnectionsOf(transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())})) // a folder is no log
 	defer backend.Connections.Close()
 	_, err = watch.WatchTool.Call(t.Context(), env, nil)
-	if err == nil || !strings.HasPrefix(collect.AsError(err).Message, "the audit log ") {
+	if err == nil || !strings.HasPrefix(session.AsError(err).Message, "the audit log ") {
 		t.Errorf("got %v", err)
 	}
 }

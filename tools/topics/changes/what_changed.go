@@ -8,9 +8,13 @@ import (
 	"time"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -70,7 +74,7 @@ func (l *ChangeList) Tables() []show.Table {
 }
 
 // setEvents fills in the requested page of the timeline.
-func (l *ChangeList) setEvents(s *collect.Session, events []model.Event, sites outages, page toolkit.Listed) {
+func (l *ChangeList) setEvents(s *session.Session, events []model.Event, sites outages, page toolkit.Listed) {
 	l.detailed = s.Detailed
 	l.Unseen = append(l.Unseen, sites.unseen()...)
 	rows := append(model.Timeline(events), sites.events(s.Detailed)...)
@@ -98,10 +102,10 @@ func limitDetails(e *model.Event) {
 type whatChangedIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest  collect.Text `json:"guest,omitempty" help:"only this guest (VMID or name), or site" pos:"true"`
-	Node   string       `json:"node,omitempty" help:"only this node"`
-	Since  string       `json:"since,omitempty" help:"start of the period, such as yesterday or 03:12, or its length, such as 7d; default: 24h"`
-	Before string       `json:"before,omitempty" help:"end of the period; a length in since counts back from a time given here"`
+	Guest  inventory.Text `json:"guest,omitempty" help:"only this guest (VMID or name), or site" pos:"true"`
+	Node   string         `json:"node,omitempty" help:"only this node"`
+	Since  string         `json:"since,omitempty" help:"start of the period, such as yesterday or 03:12, or its length, such as 7d; default: 24h"`
+	Before string         `json:"before,omitempty" help:"end of the period; a length in since counts back from a time given here"`
 }
 
 // MostDays is how far back a node surely knows its packages' changes.
@@ -114,23 +118,23 @@ const usualLength = "24h"
 var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when and by whom",
 	"Returns one timeline of site outages with causes (up to a year), tasks, API requests, package upgrades, reboots and container restarts, plus setting and finding changes from saved scans. Use it to see what happened before something broke. For task errors alone, use recent_tasks.",
 	toolkit.Policy[whatChangedIn, *ChangeList]{MaxBytes: toolkit.MaxList},
-	func(s *collect.Session, in whatChangedIn) (*ChangeList, error) {
+	func(s *session.Session, in whatChangedIn) (*ChangeList, error) {
 		until, err := userinput.PeriodEnd(in.Before, cmp.Or(in.Since, usualLength), s.Judged.Local())
 		if err != nil {
-			return nil, collect.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "before"), err)
+			return nil, session.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "before"), err)
 		}
 		since, err := toolkit.PeriodStart(cmp.Or(in.Since, usualLength), show.If(in.Since != "", in.Before), until, s.Judged.Local())
 		if err != nil {
-			return nil, collect.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
+			return nil, session.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
 		}
 		if since.After(until) {
-			return nil, collect.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(since.Unix()), show.At(until.Unix()))
+			return nil, session.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(since.Unix()), show.At(until.Unix()))
 		}
 		view := watch.TimelineOf(s)
 		sites := outages{view, since, until, view.URLs()}
 		oldest := s.Judged.Add(-MostDays * timeline.Day)
 		if since.Before(show.Either(view.IsEmpty(), oldest, s.Judged.Add(-timeline.Kept))) {
-			return nil, collect.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", toolkit.ArgumentName(s.Env, "since"), MostDays)
+			return nil, session.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", toolkit.ArgumentName(s.Env, "since"), MostDays)
 		}
 		if one := sites.named(s, in.Guest); len(one.urls) > 0 && in.Node == "" {
 			return one.alone(s, in.Listed, "changes in the site's guest; ask for that guest"), nil
@@ -140,7 +144,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 			since = oldest
 			out.Unseen = append(out.Unseen, fmt.Sprintf("changes other than outages that are older than %d days", MostDays))
 		}
-		inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedPools|collect.NeedCluster|collect.NeedLive)
+		inv, err := collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedPools|inventory.NeedCluster|inventory.NeedLive)
 		if err != nil {
 			return savedChanges(s, in, out, since, sites, err)
 		}
@@ -155,17 +159,17 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 		}
 		var events, containers []model.Event
 		home := ""
-		collect.Together(
+		concurrent.Together(
 			func() {
 				found := make([][]model.Event, len(clusters))
 				unseen := make([][]string, len(clusters))
-				collect.Parallel(clusters, func(i int, c *collect.Cluster) { found[i], unseen[i] = NodeEventsOf(s, inv, c, at, since) })
+				concurrent.Parallel(clusters, func(i int, c *inventory.Cluster) { found[i], unseen[i] = NodeEventsOf(s, inv, c, at, since) })
 				events, out.Unseen = slices.Concat(found...), append(out.Unseen, slices.Concat(unseen...)...)
 			},
 			func() { containers = containerEventsOf(s, inv, only, at) },
 		)
 		if only != 0 && len(clusters) == 1 {
-			home, _ = collect.FindHome(s, inv.Label(clusters[0]), only)
+			home, _ = inventory.FindHome(s, inv.Label(clusters[0]), only)
 		}
 		events = append(events, containers...)
 		events, unseen := lookEventsOf(s, inv, since, until, in.Before == "", only != 0, events, sites)
@@ -180,7 +184,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 				only != 0 && e.VMID != only && (e.Source != model.FromUptime || e.Node != home) // its node's start is the guest's too
 		})
 		if only != 0 && at.Node != "" && len(events) == 0 { // events there mean that it has migrated
-			if _, err := inv.Find(in.Guest + " on " + collect.Text(at.Node)); err != nil {
+			if _, err := inv.Find(in.Guest + " on " + inventory.Text(at.Node)); err != nil {
 				return nil, err
 			}
 		}
@@ -190,8 +194,8 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 
 // NodeEventsOf are the events that a cluster's nodes, or one of them, know of, and what
 // they do not.
-func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, at collect.Site, since time.Time) (events []model.Event, unseen []string) {
-	collect.MissOfflineNodes(s, c, at.Node)
+func NodeEventsOf(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster, at inventory.Site, since time.Time) (events []model.Event, unseen []string) {
+	inventory.MissOfflineNodes(s, c, at.Node)
 	tasks, windows := taskRowsOf(s, inv, c, at, since)
 	guestTypes := map[int]string{}
 	for _, g := range c.State.Guests {
@@ -205,17 +209,17 @@ func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster
 	}
 	names := model.GuestNames(c.View(inv))
 	// The web page of one node is asked to change another.
-	told := collect.Each(c.Nodes(), func(node string) (out []model.Event) {
-		e, _ := collect.EntryOf(s, c, node)
+	told := concurrent.Each(c.Nodes(), func(node string) (out []model.Event) {
+		e, _ := inventory.EntryOf(s, c, node)
 		if e == nil {
 			return nil
 		}
-		out = model.RequestEvents(inv.Label(c), collect.Tell(s, e, "api-log", parse.Requests).Value, tasks, names)
+		out = model.RequestEvents(inv.Label(c), session.Tell(s, e, "api-log", parse.Requests).Value, tasks, names)
 		if !at.Wants(node) {
 			return out
 		}
-		if changes := collect.Tell(s, e, "package-log", parse.PackageChanges).Value; len(changes) > 0 {
-			out = append(out, model.PackageEvents(node, changes, collect.ReadZone(s, e))...)
+		if changes := session.Tell(s, e, "package-log", parse.PackageChanges).Value; len(changes) > 0 {
+			out = append(out, model.PackageEvents(node, changes, inventory.ReadZone(s, e))...)
 		}
 		if boot := c.Boot(node); boot > 0 {
 			out = append(out, model.Event{
@@ -229,14 +233,14 @@ func NodeEventsOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster
 }
 
 // containerEventsOf asks the containers of the guests and hosts that are wanted.
-func containerEventsOf(s *collect.Session, inv *collect.Inventory, only int, at collect.Site) []model.Event {
+func containerEventsOf(s *session.Session, inv *inventory.Inventory, only int, at inventory.Site) []model.Event {
 	nodes := map[string]string{}
-	places := slices.DeleteFunc(collect.ScannedDockerPlaces(s, inv), func(p *collect.DockerPlace) bool {
+	places := slices.DeleteFunc(docker.ScannedPlaces(s, inv), func(p *docker.DockerPlace) bool {
 		if p.Guest == nil {
 			return only != 0 || at.Node != ""
 		}
 		nodes[fmt.Sprint(inv.Label(p.Guest.In), p.Guest.VMID)] = p.Guest.Node
 		return only != 0 && p.Guest.VMID != only || !at.Wants(p.Guest.Node)
 	})
-	return model.ContainerEvents(model.Containers(collect.Answers(collect.ReadContainers(s, places))...), func(w model.Where) string { return nodes[fmt.Sprint(w.Cluster, w.Guest)] })
+	return model.ContainerEvents(model.Containers(docker.Answers(docker.ReadContainers(s, places))...), func(w model.Where) string { return nodes[fmt.Sprint(w.Cluster, w.Guest)] })
 }

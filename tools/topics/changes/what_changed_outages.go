@@ -8,11 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -39,7 +40,7 @@ func (o outages) at(isWanted func(subject string) bool) outages {
 }
 
 // inInventory applies the filters for a guest and a node, if there are any.
-func (o outages) inInventory(inv *collect.Inventory, clusters []*collect.Cluster, vmid int, node string) outages {
+func (o outages) inInventory(inv *inventory.Inventory, clusters []*inventory.Cluster, vmid int, node string) outages {
 	if vmid == 0 && node == "" {
 		return o
 	}
@@ -55,7 +56,7 @@ func (o outages) inInventory(inv *collect.Inventory, clusters []*collect.Cluster
 
 // named keeps the sites with a URL, a host name, its first label or the name of an application. It keeps
 // none if the text is the name of a guest.
-func (o outages) named(s *collect.Session, text collect.Text) outages {
+func (o outages) named(s *session.Session, text inventory.Text) outages {
 	wanted := strings.TrimSuffix(strings.TrimSpace(string(text)), "/")
 	lastScan := sync.OnceValue(func() *history.Look { return lastScanOfACluster(history.Folder(s.History)) })
 	called := model.Find(o.view.Sites, func(site timeline.Site) bool { return uptime.IsCalled(site.Name, site.URL, wanted) })
@@ -138,7 +139,7 @@ func (o outages) unseen() []string {
 }
 
 // alone answers what_changed with the outages only, which needs no node.
-func (o outages) alone(s *collect.Session, page toolkit.Listed, unseen string) *ChangeList {
+func (o outages) alone(s *session.Session, page toolkit.Listed, unseen string) *ChangeList {
 	out := &ChangeList{Since: show.At(o.since.Unix()), Until: show.At(o.until.Unix()), Unseen: []string{unseen}}
 	out.setEvents(s, nil, o, page)
 	return out

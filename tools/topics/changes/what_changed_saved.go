@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 	"pvelens/tools/userinput"
@@ -17,7 +18,7 @@ import (
 
 // savedChanges answers what_changed from the saved scans and the outages of sites, when no cluster
 // can be read. It returns that failure itself if neither exists.
-func savedChanges(s *collect.Session, in whatChangedIn, out *ChangeList, since time.Time, sites outages, outage error) (*ChangeList, error) {
+func savedChanges(s *session.Session, in whatChangedIn, out *ChangeList, since time.Time, sites outages, outage error) (*ChangeList, error) {
 	if !watch.IsOutage(outage) {
 		return nil, outage
 	}
@@ -98,18 +99,18 @@ func savedNode(scan *history.Look, arg string) (string, error) {
 		}
 		names = append(names, node.Name)
 	}
-	return "", collect.Errorf(show.NotFound, "no node can be read, and the last saved scan has no node %s", show.ID(arg)).
+	return "", session.Errorf(show.NotFound, "no node can be read, and the last saved scan has no node %s", show.ID(arg)).
 		WithHint("nodes: %s", show.Few(names))
 }
 
 // savedGuests resolves a guest filter, which may be empty, to subjects of a saved scan.
-func savedGuests(scan *history.Look, arg collect.Text, node string) ([]string, error) {
+func savedGuests(scan *history.Look, arg inventory.Text, node string) ([]string, error) {
 	if arg == "" {
 		return nil, nil
 	}
 	ref, err := userinput.Guest(string(arg))
 	if err != nil {
-		return nil, collect.Errorf(show.InvalidArgument, "%v", err)
+		return nil, session.Errorf(show.InvalidArgument, "%v", err)
 	}
 	node = cmp.Or(node, ref.Node)
 	agrees := func(given, actual string) bool { return given == "" || strings.EqualFold(given, actual) }
@@ -128,7 +129,7 @@ func savedGuests(scan *history.Look, arg collect.Text, node string) ([]string, e
 		names = append(names, facts["name"])
 	}
 	if len(matches) == 0 {
-		return nil, collect.Errorf(show.NotFound, "no node can be read, and the last saved scan has no guest %s", show.Join(" on ", show.ID(string(arg)), node)).
+		return nil, session.Errorf(show.NotFound, "no node can be read, and the last saved scan has no guest %s", show.Join(" on ", show.ID(string(arg)), node)).
 			WithHint("%s", cmp.Or(show.DidYouMean(ref.Name, names), "omit the filter to see all saved changes"))
 	}
 	return matches, nil

@@ -6,11 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/pvesettings"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -19,7 +20,7 @@ type getSettingsIn struct {
 	toolkit.Common
 	toolkit.Paged
 	Topic   settings.Topic `json:"topic" help:"what to show" required:"true" pos:"true"`
-	Subject collect.Text   `json:"subject,omitempty" help:"one ID, name or node; default: all" pos:"true"`
+	Subject inventory.Text `json:"subject,omitempty" help:"one ID, name or node; default: all" pos:"true"`
 	Also    string         `json:"also,omitempty" help:"more topics, such as ha,sdn" max:"300"`
 	Keys    string         `json:"keys,omitempty" help:"only these keys or sub-options, such as mac,nameserver"`
 }
@@ -28,14 +29,14 @@ type getSettingsIn struct {
 var GetSettingsTool = withSettingsTopics(toolkit.Define("get_settings", "Show settings",
 	"Shows settings; secrets and notes are only named. proxmox: all of its topics. "+settingsHints(),
 	toolkit.Policy[getSettingsIn, *settings.Result]{MaxBytes: toolkit.MaxList},
-	func(s *collect.Session, in getSettingsIn) (*settings.Result, error) {
+	func(s *session.Session, in getSettingsIn) (*settings.Result, error) {
 		names := append([]string{string(in.Topic)}, commaSeparated(strings.ToLower(in.Also))...)
 		topics, err := topicsNamed(names)
 		if err != nil {
 			return nil, err
 		}
 		if in.Keys != "" && slices.Contains(names, string(composeTopic)) {
-			return nil, collect.Errorf(show.InvalidArgument, "keys cannot select from YAML").WithHint("use the topic docker_containers")
+			return nil, session.Errorf(show.InvalidArgument, "keys cannot select from YAML").WithHint("use the topic docker_containers")
 		}
 		in.Topic = settings.Topic(strings.Join(names, ","))
 		listing, err := readTopics(s, topics, in.Subject)
@@ -61,7 +62,7 @@ func withSettingsTopics(tool toolkit.Tool) toolkit.Tool {
 	topic.Enum = settingsTopicNames()
 	topic.Max = nil
 	return toolkit.Wrap(tool, func(run toolkit.Runner) toolkit.Runner {
-		return func(ctx context.Context, env *collect.Env, raw json.RawMessage, view *column.View) (show.Tabler, error) {
+		return func(ctx context.Context, env *session.Env, raw json.RawMessage, view *column.View) (show.Tabler, error) {
 			return run(ctx, env, splitTopicList(raw), view)
 		}
 	})
@@ -78,8 +79,8 @@ func settingsHints() string {
 }
 
 // bySubject makes a reader of a function that reads a whole topic, from which the subject selects.
-func bySubject(need collect.Need, read func(*collect.Session, *collect.Inventory) settings.Listing) settingsReader {
-	return func(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func bySubject(need inventory.Need, read func(*session.Session, *inventory.Inventory) settings.Listing) settingsReader {
+	return func(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 		inv, err := pvesettings.Inventory(s, need)
 		if err != nil {
 			return settings.Listing{}, err

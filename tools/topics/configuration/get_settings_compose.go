@@ -6,11 +6,15 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
@@ -19,7 +23,7 @@ import (
 const composeTopic settings.Topic = "compose"
 
 // readCompose describes stacks as YAML. The subject is a machine, a stack, a container or MACHINE/NAME.
-func readCompose(s *collect.Session, subject collect.Text) (listing settings.Listing, err error) {
+func readCompose(s *session.Session, subject inventory.Text) (listing settings.Listing, err error) {
 	search := containers.NewStackSearch(s)
 	places, name, err := composePlaces(search, subject)
 	if err != nil {
@@ -27,7 +31,7 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 	}
 	all := containers.ContainersIn(places)
 	isChosen := containers.ContainersNamed(all, name)
-	holders := show.Only(places, func(p *collect.DockerPlace) bool {
+	holders := show.Only(places, func(p *docker.DockerPlace) bool {
 		return slices.ContainsFunc(model.Containers(p.RuntimeAnswer), isChosen)
 	})
 	unsearched := ""
@@ -43,21 +47,21 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 		if fate := locate.Recall(s, containers.SoughtIn(places, "", name)); fate != nil {
 			return listing, fate
 		}
-		if !slices.ContainsFunc(places, func(p *collect.DockerPlace) bool { return p.Err != nil }) && search.Cluster.IsComplete() {
+		if !slices.ContainsFunc(places, func(p *docker.DockerPlace) bool { return p.Err != nil }) && search.Cluster.IsComplete() {
 			return listing, unknownStack(places, name)
 		}
-		for _, p := range collect.ListRootRuntimes(s, places) { // the search did not ask why a machine runs no Docker
+		for _, p := range docker.ListRootRuntimes(s, places) { // the search did not ask why a machine runs no Docker
 			if p.Place.HidesContainers {
-				collect.MissPlace(s, p)
+				docker.MissPlace(s, p)
 			}
 		}
 	}
-	listing.Sections = slices.Concat(collect.Each(places, func(p *collect.DockerPlace) []settings.Section {
+	listing.Sections = slices.Concat(concurrent.Each(places, func(p *docker.DockerPlace) []settings.Section {
 		chosen := show.Only(model.Containers(p.RuntimeAnswer), isChosen)
 		if chosen == nil || p.Place.Runtime != string(runtimes.Docker) {
 			return nil
 		}
-		query := workloadread.Query{Session: s, Place: collect.WithFallback(s, p)}
+		query := workloadread.Query{Session: s, Place: docker.WithFallback(s, p)}
 		sections, err := query.ComposeSources(p.Containers, chosen).Sections(chosen, documentBytes(s))
 		s.Miss(p.ProblemNode(), err)
 		return sections
@@ -75,7 +79,7 @@ func readCompose(s *collect.Session, subject collect.Text) (listing settings.Lis
 }
 
 // composePlaces asks the machines that a subject names, and returns the rest of it.
-func composePlaces(search containers.StackSearch, subject collect.Text) (places []*collect.DockerPlace, name string, err error) {
+func composePlaces(search containers.StackSearch, subject inventory.Text) (places []*docker.DockerPlace, name string, err error) {
 	s := search.Runtimes
 	places, inv, err := collect.FindDockerPlaces(search.Cluster, "", "")
 	if err != nil {
@@ -83,7 +87,7 @@ func composePlaces(search containers.StackSearch, subject collect.Text) (places 
 	}
 	name = string(subject)
 	machines := askForCompose(s, containers.PlacesNamed(s, inv, places, subject), "")
-	if machines != nil && (collect.Digits(name) || containers.ContainersIn(machines) != nil) {
+	if machines != nil && (session.Digits(name) || containers.ContainersIn(machines) != nil) {
 		return machines, "", nil
 	}
 	if named, rest := containers.PlacesBeforeSlash(s, inv, places, name); named != nil && machines == nil {
@@ -105,37 +109,37 @@ func composePlaces(search containers.StackSearch, subject collect.Text) (places 
 // askForCompose reads the settings of the named containers while they are inspected, if their machine's
 // list settles the choice. A stack on any machine outranks a container, and only their details tell which
 // of Swarm's tasks have been replaced.
-func askForCompose(s *collect.Session, places []*collect.DockerPlace, name string) []*collect.DockerPlace {
-	isRootDocker := func(p *collect.DockerPlace) bool {
+func askForCompose(s *session.Session, places []*docker.DockerPlace, name string) []*docker.DockerPlace {
+	isRootDocker := func(p *docker.DockerPlace) bool {
 		return p.Place.Runtime == string(runtimes.Docker) && p.Place.UID == ""
 	}
-	defer collect.WhenListed(s, isRootDocker, func(view *collect.Session, listed []*collect.DockerPlace) {
-		isChosen, docker := containers.InStack(name), listed[0]
+	defer docker.WhenListed(s, isRootDocker, func(view *session.Session, listed []*docker.DockerPlace) {
+		isChosen, root := containers.InStack(name), listed[0]
 		if len(places) == 1 {
 			isChosen = containers.ContainersNamed(containers.ContainersIn(listed), name)
 		}
-		chosen := show.Only(model.Containers(docker.RuntimeAnswer), isChosen)
+		chosen := show.Only(model.Containers(root.RuntimeAnswer), isChosen)
 		if chosen != nil && !slices.ContainsFunc(chosen, func(c model.Container) bool { return c.Swarm }) {
-			workloadread.Query{Session: view, Place: collect.WithFallback(view, docker)}.ComposeSources(docker.Containers, chosen)
+			workloadread.Query{Session: view, Place: docker.WithFallback(view, root)}.ComposeSources(root.Containers, chosen)
 		}
 	})()
 	if name == "" { // a list of everything must say where Docker is stopped
-		return collect.ReadContainers(s, places)
+		return docker.ReadContainers(s, places)
 	}
 	return containers.AskRuntimes(s, places)
 }
 
-func unknownStack(places []*collect.DockerPlace, name string) error {
+func unknownStack(places []*docker.DockerPlace, name string) error {
 	var known []string
 	for _, c := range show.Only(containers.ContainersIn(places), func(c model.Container) bool { return !c.Replaced }) {
 		known = show.AppendOnce(known, show.Either(c.Project == "", c.Name, c.Project))
 	}
-	e := collect.AsError(locate.UnknownName("machine, stack or container", name, known))
+	e := session.AsError(locate.UnknownName("machine, stack or container", name, known))
 	return e.Seeking(containers.SoughtIn(places, "", name)).WithHint("%s", show.Join("; ", containers.WhyStackIsUnseen(places, name), e.Hint))
 }
 
 // undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.
-func undescribed(places []*collect.DockerPlace, isChosen func(model.Container) bool, withUnsearched bool) (notes []string) {
+func undescribed(places []*docker.DockerPlace, isChosen func(model.Container) bool, withUnsearched bool) (notes []string) {
 	unsearched := map[string][]string{} // by reason
 	for _, p := range places {
 		if chosen := show.Only(p.Containers, isChosen); chosen != nil && p.Place.Runtime != string(runtimes.Docker) {
@@ -160,7 +164,7 @@ func undescribed(places []*collect.DockerPlace, isChosen func(model.Container) b
 }
 
 // documentBytes is the size up to which a document fits one page, beside the rest of the result.
-func documentBytes(s *collect.Session) int {
+func documentBytes(s *session.Session) int {
 	if room, isPaged := toolkit.PageBytes(s); isPaged {
 		return room * 2 / 3
 	}

@@ -5,12 +5,16 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/dockersettings"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/containers"
 )
@@ -29,7 +33,7 @@ type dockerReader func(workloadread.Query) ([]settings.Section, error)
 // dockerSettings makes a topic of what read returns for each machine on which Docker runs. The
 // subject is a guest or Docker host, or else a node, container, Compose project or network.
 func dockerSettings(read dockerReader, newListing func() settings.Listing, notes ...string) settingsReader {
-	return func(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+	return func(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 		places, inv, err := collect.FindDockerPlaces(s, "", "")
 		if err != nil {
 			return settings.Listing{}, err
@@ -39,7 +43,7 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 			places, name = named, ""
 		}
 		listing := newListing()
-		listing.Sections = slices.Concat(collect.Each(places, func(p *collect.DockerPlace) []settings.Section { return dockerSections(s, p, read) })...)
+		listing.Sections = slices.Concat(concurrent.Each(places, func(p *docker.DockerPlace) []settings.Section { return dockerSections(s, p, read) })...)
 		if name != "" {
 			valid := show.Each(listing.Sections, func(section settings.Section) string { return show.Clean(section.ID) })
 			listing.Sections = dockerSectionsNamed(listing.Sections, name)
@@ -53,11 +57,11 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 		if listing.Sections != nil {
 			listing.Notes = slices.Clone(notes)
 		} else if s.IsComplete() && places != nil {
-			listing.Summary = "Nothing was found in " + show.SomeOf(show.Each(places, (*collect.DockerPlace).Name), "machine") +
+			listing.Summary = "Nothing was found in " + show.SomeOf(show.Each(places, (*docker.DockerPlace).Name), "machine") +
 				". Docker is asked only where its daemon is running."
 		}
-		if off := show.Only(places, (*collect.DockerPlace).Off); off != nil {
-			listing.Notes = append(listing.Notes, "Not searched: "+show.Few(show.Each(off, (*collect.DockerPlace).Name))+": not running.")
+		if off := show.Only(places, (*docker.DockerPlace).Off); off != nil {
+			listing.Notes = append(listing.Notes, "Not searched: "+show.Few(show.Each(off, (*docker.DockerPlace).Name))+": not running.")
 		}
 		return listing, nil
 	}
@@ -78,13 +82,13 @@ func dockerSectionsNamed(all []settings.Section, name string) []settings.Section
 	})
 }
 
-func dockerSections(s *collect.Session, place *collect.DockerPlace, read dockerReader) []settings.Section {
+func dockerSections(s *session.Session, place *docker.DockerPlace, read dockerReader) []settings.Section {
 	if place.Off() {
 		return nil
 	}
-	query := workloadread.Query{Session: s, Place: collect.WithFallback(s, place)}
+	query := workloadread.Query{Session: s, Place: docker.WithFallback(s, place)}
 	miss := func(format string) {
-		s.Miss(place.ProblemNode(), collect.Errorf(show.Unsupported, format, place.Name()).WithCause(show.CauseNotInspectable))
+		s.Miss(place.ProblemNode(), session.Errorf(show.Unsupported, format, place.Name()).WithCause(show.CauseNotInspectable))
 	}
 	seen, err := query.Runtimes()
 	if err != nil {
@@ -97,7 +101,7 @@ func dockerSections(s *collect.Session, place *collect.DockerPlace, read dockerR
 	if seen.Docker == parse.CannotTell {
 		miss("whether Docker runs in %s is unknown, and a query could start it")
 	}
-	daemons := collect.FindRootlessDaemons(s, query.Place, seen)
+	daemons := docker.FindRootlessDaemons(s, query.Place, seen)
 	if seen.Docker == parse.Present {
 		daemons = slices.Insert(daemons, 0, query.Place)
 	}

@@ -7,20 +7,22 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
 
 // readInsideGuests reads only the guests that the subject selects, because each VM takes a request.
-func readInsideGuests(s *collect.Session, subject collect.Text, read func(*collect.Session, *collect.Place) settings.Values) (settings.Listing, error) {
-	guests := map[[2]string]*collect.Place{}
-	listing, err := bySubject(collect.NeedConfigs|collect.NeedLive, func(s *collect.Session, inv *collect.Inventory) (all settings.Listing) {
+func readInsideGuests(s *session.Session, subject inventory.Text, read func(*session.Session, *inventory.Place) settings.Values) (settings.Listing, error) {
+	guests := map[[2]string]*inventory.Place{}
+	listing, err := bySubject(inventory.NeedConfigs|inventory.NeedLive, func(s *session.Session, inv *inventory.Inventory) (all settings.Listing) {
 		for _, c := range inv.Clusters {
-			collect.MissOfflineNodes(s, c, "")
+			inventory.MissOfflineNodes(s, c, "")
 			for _, p := range inv.Places(c) {
 				section := settings.Section{Kind: "guest", ID: strconv.Itoa(p.VMID), Name: p.Name, Host: p.Node, Cluster: p.Cluster}
 				section.Guest, section.IsTemplate = show.Guest(p.Type, p.VMID, p.Name), p.Template
@@ -32,7 +34,7 @@ func readInsideGuests(s *collect.Session, subject collect.Text, read func(*colle
 	if err != nil {
 		return listing, err
 	}
-	listing.Sections = collect.Each(listing.Sections, func(section settings.Section) settings.Section {
+	listing.Sections = concurrent.Each(listing.Sections, func(section settings.Section) settings.Section {
 		section.Values = read(s, guests[[2]string{section.Cluster, section.ID}])
 		section.RestIn = show.If(section.Has("unknown"), "unknown")
 		return section
@@ -41,18 +43,18 @@ func readInsideGuests(s *collect.Session, subject collect.Text, read func(*colle
 }
 
 // addUnknown gives the reason why nothing was read in a guest.
-func addUnknown(s *collect.Session, guest *collect.Place, v *settings.Values, err error) {
+func addUnknown(s *session.Session, guest *inventory.Place, v *settings.Values, err error) {
 	if guest.Template {
 		v.Add("unknown", "a template never runs")
 		return
 	}
-	v.Add("unknown", strings.TrimPrefix(collect.AsError(err).Message, guest.Who()+" cannot be inspected: "))
-	if collect.CauseOf(err) != show.CauseNotInspectable {
+	v.Add("unknown", strings.TrimPrefix(session.AsError(err).Message, guest.Who()+" cannot be inspected: "))
+	if session.CauseOf(err) != show.CauseNotInspectable {
 		s.Miss(guest.Node, err)
 	}
 }
 
-func readDNSServers(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func readDNSServers(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 	listing, err := readInsideGuests(s, subject, dnsValues)
 	listing.KnownKeys = []string{"servers", "resolved_upstreams", "nameserver", "unknown"}
 	listing.Notes = []string{
@@ -63,7 +65,7 @@ func readDNSServers(s *collect.Session, subject collect.Text) (settings.Listing,
 	return listing, err
 }
 
-func dnsValues(s *collect.Session, guest *collect.Place) (v settings.Values) {
+func dnsValues(s *session.Session, guest *inventory.Place) (v settings.Values) {
 	if dns, err := inspect.DNSServers(s, guest); err != nil {
 		addUnknown(s, guest, &v, err)
 	} else {
@@ -76,14 +78,14 @@ func dnsValues(s *collect.Session, guest *collect.Place) (v settings.Values) {
 	return v
 }
 
-func readOSReleases(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func readOSReleases(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 	listing, err := readInsideGuests(s, subject, osValues)
 	listing.KnownKeys = []string{"os", "support_ends", "ostype", "unknown"}
 	listing.Summary = countGuestsBy("os", listing.Sections)
 	return listing, err
 }
 
-func osValues(s *collect.Session, guest *collect.Place) (v settings.Values) {
+func osValues(s *session.Session, guest *inventory.Place) (v settings.Values) {
 	release, err := inspect.OSRelease(s, guest)
 	if err != nil {
 		if guest.Config != nil {

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -41,7 +42,7 @@ func splitTopicList(raw json.RawMessage) json.RawMessage {
 func topicsNamed(names []string) ([]settingsTopic, error) {
 	for _, name := range names {
 		if !slices.Contains(settingsTopicNames(), name) {
-			e := collect.AsError(locate.UnknownName("topic", name, settingsTopicNames()))
+			e := session.AsError(locate.UnknownName("topic", name, settingsTopicNames()))
 			e.Code = show.InvalidArgument
 			return nil, e
 		}
@@ -56,7 +57,7 @@ func topicsNamed(names []string) ([]settingsTopic, error) {
 }
 
 // readTopics joins the listings of topics. The subject needs to be known in only one of them.
-func readTopics(s *collect.Session, topics []settingsTopic, subject collect.Text) (all settings.Listing, err error) {
+func readTopics(s *session.Session, topics []settingsTopic, subject inventory.Text) (all settings.Listing, err error) {
 	if len(topics) == 1 {
 		return topics[0].read(s, subject)
 	}
@@ -66,7 +67,7 @@ func readTopics(s *collect.Session, topics []settingsTopic, subject collect.Text
 	for _, topic := range topics {
 		listing, err := topic.read(s, subject)
 		if err != nil {
-			if unknownIn++; collect.AsError(err).Code != show.NotFound || unknownIn == len(topics) {
+			if unknownIn++; session.AsError(err).Code != show.NotFound || unknownIn == len(topics) {
 				return all, err
 			}
 		}

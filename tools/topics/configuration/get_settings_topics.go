@@ -3,9 +3,10 @@ package configuration
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/pvesettings"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -19,10 +20,10 @@ type settingsTopic struct {
 
 // A settingsReader returns the sections of a subject, or all for "". It reports to s what it
 // could not read.
-type settingsReader func(s *collect.Session, subject collect.Text) (settings.Listing, error)
+type settingsReader func(s *session.Session, subject inventory.Text) (settings.Listing, error)
 
 var proxmoxTopics = []settingsTopic{
-	{"guests", "any key of all guests", bySubject(collect.NeedConfigs, pvesettings.Guests)},
+	{"guests", "any key of all guests", bySubject(inventory.NeedConfigs, pvesettings.Guests)},
 	{"storages", "also what uses one, and its disks", readStorages},
 	{"backup_jobs", "also vzdump.conf", readBackupJobs},
 	{"datacenter", "also the next free VMID", bySubject(0, pvesettings.Datacenter)},
@@ -50,17 +51,17 @@ var settingsTopics = slices.Concat(proxmoxTopics, []settingsTopic{
 })
 
 // readStorages reads the guests' disks for the inventory only if a storage is to be listed.
-func readStorages(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func readStorages(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 	need := show.Either(subject == "", 0, pvesettings.StorageNeed)
 	return bySubject(need, pvesettings.Storages(string(subject)))(s, subject)
 }
 
 // readBackupJobs reads the pools only for a subject, which a job may select by its pool.
-func readBackupJobs(s *collect.Session, subject collect.Text) (settings.Listing, error) {
-	return bySubject(show.Either(subject == "", 0, collect.NeedPools), pvesettings.BackupJobs)(s, subject)
+func readBackupJobs(s *session.Session, subject inventory.Text) (settings.Listing, error) {
+	return bySubject(show.Either(subject == "", 0, inventory.NeedPools), pvesettings.BackupJobs)(s, subject)
 }
 
-func readRepositories(s *collect.Session, subject collect.Text) (settings.Listing, error) {
+func readRepositories(s *session.Session, subject inventory.Text) (settings.Listing, error) {
 	listing, err := bySubject(0, pvesettings.Repositories)(s, subject)
 	if len(listing.Sections) > 0 {
 		listing.Summary = pvesettings.RejectedRepositories(listing.Sections)

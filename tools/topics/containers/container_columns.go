@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/imagecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/ports"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -90,7 +91,7 @@ type containerKey struct {
 func keyOf(c model.Container) containerKey { return containerKey{c.Where, c.ID, c.Name} }
 
 // containerRows reads the images only if their versions were asked for. Otherwise, it takes those that are remembered.
-func containerRows(s *collect.Session, view *column.View, places []*collect.DockerPlace) []containerRow {
+func containerRows(s *session.Session, view *column.View, places []*docker.DockerPlace) []containerRow {
 	var versions imagecheck.KnownVersions
 	switch {
 	case view.Names("version"):
@@ -113,7 +114,7 @@ func containerRows(s *collect.Session, view *column.View, places []*collect.Dock
 			rows[keyOf(c)] = row
 		}
 	}
-	return show.Each(model.Containers(collect.Answers(places)...), func(c model.Container) containerRow { return rows[keyOf(c)] })
+	return show.Each(model.Containers(docker.Answers(places)...), func(c model.Container) containerRow { return rows[keyOf(c)] })
 }
 
 // colourStates gives each row the colour of the worst finding about its state.

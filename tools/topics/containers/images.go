@@ -1,11 +1,11 @@
 package containers
 
 import (
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/parse/stackfiles"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -18,7 +18,7 @@ var imageColumns = storedColumns(
 
 var imageKind = storedKind[dockerobjects.Image]{
 	noun: "image", columns: imageColumns,
-	rows: func(s *collect.Session, m dockerobjects.Machine, listed stackfiles.Objects) ([]dockerobjects.Image, bool) {
+	rows: func(s *session.Session, m dockerobjects.Machine, listed stackfiles.Objects) ([]dockerobjects.Image, bool) {
 		return m.Images(listed.Images.Value, s.Judged), listed.Images.IsKnown
 	},
 	sumUp: func(unused []dockerobjects.Image) string {

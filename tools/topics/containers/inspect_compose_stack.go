@@ -8,15 +8,22 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/imagecheck"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/portusers"
 	"pvelens/tools/collect/stackread"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/backups"
@@ -25,16 +32,16 @@ import (
 
 type inspectComposeStackIn struct {
 	toolkit.Common
-	Project string       `json:"project,omitempty" help:"project or GUEST/PROJECT; default: the only one" pos:"true"`
-	Guest   collect.Text `json:"guest,omitempty" help:"guest it runs in; default: search all guests"`
-	Host    string       `json:"host,omitempty" help:"Docker host it runs on"`
+	Project string         `json:"project,omitempty" help:"project or GUEST/PROJECT; default: the only one" pos:"true"`
+	Guest   inventory.Text `json:"guest,omitempty" help:"guest it runs in; default: search all guests"`
+	Host    string         `json:"host,omitempty" help:"Docker host it runs on"`
 }
 
 // InspectComposeStackTool is the tool inspect_compose_stack.
 var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a Compose stack",
 	"Shows one Docker Compose project: the state of its services, differences from its files, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
-	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
-	func(s *collect.Session, in inspectComposeStackIn) (*judge.Stack, error) {
+	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise, EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch}},
+	func(s *session.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		search := NewStackSearch(s)
 		places, inv, err := collect.FindDockerPlaces(search.Cluster, in.Guest, in.Host)
 		if err != nil {
@@ -51,14 +58,14 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		p, project, err := chooseStack(places, name, isNamed, isFiltered)
 		if err != nil {
 			search.ReportAll() // even a removed stack may run on a machine that was not read
-			if name != "" && collect.AsError(err).Code == show.NotFound {
+			if name != "" && session.AsError(err).Code == show.NotFound {
 				return removedStack(s, places, name, isFiltered, err)
 			}
 			return nil, err
 		}
-		p = survey.WithSharedPorts(s, survey.WithLANAddresses(s, []*collect.DockerPlace{p}))[0]
+		p = survey.WithSharedPorts(s, survey.WithLANAddresses(s, []*docker.DockerPlace{p}))[0]
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p), toolkit.JudgeOf(s))
-		for _, stack := range stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks {
+		for _, stack := range stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
 				out.SetFiles(stack.Members, stack.Differences, stack.FileVerdict)
 			}
@@ -66,13 +73,13 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		versions := imagecheck.RememberedVersions(s)
 		if s.Detailed { // reading the images takes a further round
 			members := show.Only(model.Containers(p.RuntimeAnswer), func(c model.Container) bool { return c.Project == project })
-			versions = imageVersionsOf(s, []*collect.DockerPlace{p}, members)
+			versions = imageVersionsOf(s, []*docker.DockerPlace{p}, members)
 		}
 		for _, service := range out.Services {
 			setImageVersions(service.Containers, versions)
 		}
 		portusers.Advise(s, out.Findings, nil)
-		out.Note = show.Join(". ", out.Note, search.ReportOnly([]*collect.DockerPlace{p}, places))
+		out.Note = show.Join(". ", out.Note, search.ReportOnly([]*docker.DockerPlace{p}, places))
 		if toolkit.InBrief(s) {
 			out.Brief()
 		}
@@ -80,10 +87,10 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 	})
 
 // removedStack returns the one stack of a name that was taken down. Without any, it returns notFound.
-func removedStack(s *collect.Session, places []*collect.DockerPlace, name string, isFiltered bool, notFound error) (*judge.Stack, error) {
+func removedStack(s *session.Session, places []*docker.DockerPlace, name string, isFiltered bool, notFound error) (*judge.Stack, error) {
 	var found []*judge.Stack
 	var choices []show.Choice
-	runtimes := stackread.Of(s, places, collect.WaitBriefly)
+	runtimes := stackread.Of(s, places, composefiles.WaitBriefly)
 	isNamed := func(stack stackstate.Stack) bool { return strings.EqualFold(stack.Name, name) }
 	hasName := slices.ContainsFunc(runtimes, func(r stackread.Runtime) bool { return slices.ContainsFunc(r.Removed(), isNamed) })
 	for _, r := range runtimes {
@@ -100,10 +107,10 @@ func removedStack(s *collect.Session, places []*collect.DockerPlace, name string
 	case 1:
 		return found[0], nil
 	}
-	return nil, collect.Ambiguous(name, choices...)
+	return nil, inventory.Ambiguous(name, choices...)
 }
 
-func stackChoice(at *collect.DockerPlace, project string, isFiltered bool) show.Choice {
+func stackChoice(at *docker.DockerPlace, project string, isFiltered bool) show.Choice {
 	machine := show.Join("/", at.Place.Cluster, cmp.Or(at.Vmid(), at.Place.Host))
 	return show.Choice{
 		Kind:     userinput.KindStack,
@@ -114,31 +121,31 @@ func stackChoice(at *collect.DockerPlace, project string, isFiltered bool) show.
 
 // askBesideBackups also fills the session's cache with the backups of VMs that are read over SSH. It
 // lists storages only if the stack can be nowhere else.
-func askBesideBackups(s *collect.Session, inv *collect.Inventory, places []*collect.DockerPlace) (answered []*collect.DockerPlace) {
-	reads := []func(){func() { answered = collect.ReadContainers(s, places) }}
+func askBesideBackups(s *session.Session, inv *inventory.Inventory, places []*docker.DockerPlace) (answered []*docker.DockerPlace) {
+	reads := []func(){func() { answered = docker.ReadContainers(s, places) }}
 	for _, p := range places {
 		if guest := p.Guest; guest != nil && guest.Type == "qemu" && !p.Off() {
-			collect.ReadOtherNumbers(s, guest.In) // which changes the inventory
+			inventory.ReadOtherNumbers(s, guest.In) // which changes the inventory
 			reads = append(reads, func() {
 				if guest.Routes(s).ReadsOverSSH() {
-					collect.ReadBackups(collect.FocusedOn(s, guest), inv, guest.In, len(places) == 1)
+					backupdata.Read(storages.FocusedOn(s, guest), inv, guest.In, len(places) == 1)
 				}
 			})
 		}
 	}
-	collect.Together(reads...)
+	concurrent.Together(reads...)
 	return answered
 }
 
 // chooseStack finds the one place and project that are meant. Of a place that was
 // named and could not be asked the answer says why; others are only named.
 // isFiltered is set if another argument than the project has named the place.
-func chooseStack(places []*collect.DockerPlace, project string, named, isFiltered bool) (*collect.DockerPlace, string, error) {
+func chooseStack(places []*docker.DockerPlace, project string, named, isFiltered bool) (*docker.DockerPlace, string, error) {
 	if named && places[0].Place.Status != model.PlaceOK && len(places) == 1 {
 		return places[0], project, nil
 	}
 	type stack struct {
-		at      *collect.DockerPlace
+		at      *docker.DockerPlace
 		project string
 	}
 	var all []stack
@@ -175,17 +182,17 @@ func chooseStack(places []*collect.DockerPlace, project string, named, isFiltere
 	case len(hits) == 1:
 		return hits[0].at, hits[0].project, nil
 	case len(hits) > 1:
-		e := collect.Ambiguous(project, show.Each(hits, func(x stack) show.Choice { return stackChoice(x.at, x.project, isFiltered) })...)
+		e := inventory.Ambiguous(project, show.Each(hits, func(x stack) show.Choice { return stackChoice(x.at, x.project, isFiltered) })...)
 		if project == "" {
 			e.Message = "several stacks: " + names(hits)
 		}
 		return nil, "", e
 	}
-	isDenied := func(p *collect.DockerPlace) bool { return p.Place.Status == model.PlaceNoRights && p.Err != nil }
+	isDenied := func(p *docker.DockerPlace) bool { return p.Place.Status == model.PlaceNoRights && p.Err != nil }
 	if denied := slices.IndexFunc(places, isDenied); denied >= 0 && all == nil {
-		return nil, "", collect.Wrapf(places[denied].Err, "Compose projects could not be listed")
+		return nil, "", session.Wrapf(places[denied].Err, "Compose projects could not be listed")
 	}
-	e := collect.Errorf(show.NotFound, "%s", show.Join("; ", "no Compose project "+cmp.Or(project, "found"), unasked))
+	e := session.Errorf(show.NotFound, "%s", show.Join("; ", "no Compose project "+cmp.Or(project, "found"), unasked))
 	hint := "list_guest_containers shows what runs where"
 	if all != nil {
 		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available projects: "+names(all))
@@ -194,21 +201,21 @@ func chooseStack(places []*collect.DockerPlace, project string, named, isFiltere
 }
 
 // WhyStackIsUnseen says how a stack can exist although no place lists it.
-func WhyStackIsUnseen(places []*collect.DockerPlace, name string) string {
+func WhyStackIsUnseen(places []*docker.DockerPlace, name string) string {
 	_, user, _ := strings.Cut(name, "@")
-	hasAnswered := func(p *collect.DockerPlace) bool { return p.Place.User == user && p.Place.Status == model.PlaceOK }
+	hasAnswered := func(p *docker.DockerPlace) bool { return p.Place.User == user && p.Place.Status == model.PlaceOK }
 	if user != "" && !slices.ContainsFunc(places, hasAnswered) {
 		return "no rootless Docker of user " + show.ID(user) + " was read; its stacks are visible only while that user's docker.service runs"
 	}
-	if stopped := show.Only(places, func(p *collect.DockerPlace) bool { return p.Place.Status == model.PlaceDaemonStopped }); stopped != nil {
-		return "Docker is not running in " + show.Few(show.Each(stopped, (*collect.DockerPlace).Name)) + ", so the stacks there are unknown"
+	if stopped := show.Only(places, func(p *docker.DockerPlace) bool { return p.Place.Status == model.PlaceDaemonStopped }); stopped != nil {
+		return "Docker is not running in " + show.Few(show.Each(stopped, (*docker.DockerPlace).Name)) + ", so the stacks there are unknown"
 	}
 	return "after `docker compose down`, a stack is known only while it has its files, and if pvelens saw it run or it left a volume"
 }
 
 // guestFiles reads what decides whether a mount of the stack is in a backup: the
 // guest's own mount table, and its backups. A stack without mounts needs none.
-func guestFilesOf(s *collect.Session, inv *collect.Inventory, p *collect.DockerPlace) judge.GuestFiles {
+func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.DockerPlace) judge.GuestFiles {
 	f := judge.GuestFiles{Host: p.Guest == nil}
 	mounted := slices.ContainsFunc(p.Containers, func(c model.Container) bool {
 		return slices.ContainsFunc(c.Mounts, func(m parse.ContainerMount) bool { return m.Type != "tmpfs" })
@@ -217,10 +224,10 @@ func guestFilesOf(s *collect.Session, inv *collect.Inventory, p *collect.DockerP
 		return f
 	}
 	f.Kind, f.Config = p.Guest.Type, p.Guest.Config
-	collect.Together(
+	concurrent.Together(
 		func() {
 			if p.Guest.Type == "lxc" {
-				f.Mounts = collect.ReadGuestMounts(s, p)
+				f.Mounts = docker.ReadGuestMounts(s, p)
 			}
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/portusers"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
@@ -16,6 +18,7 @@ import (
 	"pvelens/tools/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -60,32 +63,32 @@ func containersInShort(rows []model.Container, notSearched []string) string {
 		show.If(len(off) > 0, "Not running: "+show.SomeOf(off, "container")+"."), show.If(len(notSearched) > 0, "Not searched: "+show.SomeOf(notSearched, "guest")+"."))
 }
 
-func publishedPortsNote(s *collect.Session) string {
+func publishedPortsNote(s *session.Session) string {
 	return "only ports published by containers are searched; " + toolkit.Suggestion(s, "find", ":PORT") + " also finds other programs"
 }
 
 type listGuestContainersIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Guest collect.Text `json:"guest,omitempty" help:"VMID or name; default: all guests and Docker hosts" pos:"true"`
-	Host  string       `json:"host,omitempty" help:"Docker host from the profile"`
-	Node  string       `json:"node,omitempty" help:"only on this node"`
+	Guest inventory.Text `json:"guest,omitempty" help:"VMID or name; default: all guests and Docker hosts" pos:"true"`
+	Host  string         `json:"host,omitempty" help:"Docker host from the profile"`
+	Node  string         `json:"node,omitempty" help:"only on this node"`
 	Filter
 }
 
 // places returns the machines to search. Beside a guest, the node says where that is.
-func (in listGuestContainersIn) places(s *collect.Session) ([]*collect.DockerPlace, error) {
+func (in listGuestContainersIn) places(s *session.Session) ([]*docker.DockerPlace, error) {
 	if in.Guest != "" && in.Node != "" {
-		in.Guest, in.Node = in.Guest+" on "+collect.Text(in.Node), ""
+		in.Guest, in.Node = in.Guest+" on "+inventory.Text(in.Node), ""
 	}
 	if in.Node == "" {
 		places, _, err := collect.FindDockerPlaces(s, in.Guest, in.Host)
 		return places, err
 	}
 	if in.Host != "" {
-		return nil, collect.Errorf(show.InvalidArgument, "specify either node or host, not both")
+		return nil, session.Errorf(show.InvalidArgument, "specify either node or host, not both")
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, inventory.NeedContainers)
 	if err != nil {
 		return nil, err
 	}
@@ -93,8 +96,8 @@ func (in listGuestContainersIn) places(s *collect.Session) ([]*collect.DockerPla
 	if err != nil {
 		return nil, err
 	}
-	collect.MissOfflineNodes(s, site.Cluster, site.Node)
-	return show.Only(collect.AllDockerPlaces(s.Isolated(), inv), func(p *collect.DockerPlace) bool {
+	inventory.MissOfflineNodes(s, site.Cluster, site.Node)
+	return show.Only(docker.AllPlaces(s.Isolated(), inv), func(p *docker.DockerPlace) bool {
 		if p.Guest == nil {
 			return p.Entry.IsNamed(site.Node)
 		}
@@ -208,13 +211,13 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		DropUnasked: (*ContainerList).dropUnasked,
 		Columns:     column.Describe(containerColumns, "container"),
 	},
-	func(s *collect.Session, in listGuestContainersIn) (*ContainerList, error) {
+	func(s *session.Session, in listGuestContainersIn) (*ContainerList, error) {
 		places, err := in.places(s)
 		if err != nil {
 			return nil, err
 		}
-		places = survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s, collect.ReadContainers(s, places)))
-		answers := collect.Answers(places)
+		places = survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s, docker.ReadContainers(s, places)))
+		answers := docker.Answers(places)
 		out := &ContainerList{Places: model.Places(answers), NotSearched: []string{}, view: in.View()}
 		for _, p := range out.Places {
 			if p.Status != model.PlaceOK && p.Status != model.PlaceNoDocker {
@@ -243,7 +246,7 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 			projects := show.Each(all, func(c model.Container) string { return c.Project })
 			projects = append(projects, show.Each(projects, runtimes.NativeName)...)
 			if err := lookup.RequireName("Compose project", in.Project, projects); err != nil {
-				return nil, collect.AsError(err).Seeking(SoughtIn(places, userinput.KindStack, in.Project))
+				return nil, session.AsError(err).Seeking(SoughtIn(places, userinput.KindStack, in.Project))
 			}
 		}
 		out.CannotTell = in.Maybe(all)

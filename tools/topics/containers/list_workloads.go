@@ -5,10 +5,13 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/workloadread"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/model/workloads"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -27,12 +30,12 @@ type WorkloadList struct {
 // ListWorkloadsIn is the input of list_workloads.
 type ListWorkloadsIn struct {
 	toolkit.Common
-	Subject collect.Text `json:"subject,omitempty" help:"guest, node or Docker host; default: all" pos:"true"`
-	Topic   string       `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners,volumes,images" default:"usage" pos:"true"`
-	Name    string       `json:"name,omitempty" help:"only this service, container, project or job"`
-	By      string       `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
-	Unused  bool         `json:"unused,omitempty" help:"only volumes or images without a container"`
-	Sizes   bool         `json:"sizes,omitempty" help:"measure volumes or images (slow)"`
+	Subject inventory.Text `json:"subject,omitempty" help:"guest, node or Docker host; default: all" pos:"true"`
+	Topic   string         `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners,volumes,images" default:"usage" pos:"true"`
+	Name    string         `json:"name,omitempty" help:"only this service, container, project or job"`
+	By      string         `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
+	Unused  bool           `json:"unused,omitempty" help:"only volumes or images without a container"`
+	Sizes   bool           `json:"sizes,omitempty" help:"measure volumes or images (slow)"`
 }
 
 // ListWorkloadsTool is the tool list_workloads.
@@ -44,12 +47,12 @@ var ListWorkloadsTool = toolkit.Define("list_workloads", "Show usage, timers and
 		MaxBytes: toolkit.MaxList,
 		Deep:     func(in ListWorkloadsIn) bool { return in.Topic == "docker_disk" || in.Sizes }, // Docker measures every volume
 	},
-	func(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
+	func(s *session.Session, in ListWorkloadsIn) (*WorkloadList, error) {
 		if in.Topic == "volumes" || in.Topic == "images" {
 			return storedForModel(s, in)
 		}
 		if in.Unused || in.Sizes {
-			return nil, collect.Errorf(show.InvalidArgument, "unused and sizes are only for the topics volumes and images")
+			return nil, session.Errorf(show.InvalidArgument, "unused and sizes are only for the topics volumes and images")
 		}
 		if in.Subject == "" {
 			return allWorkloads(s, in)
@@ -60,7 +63,7 @@ var ListWorkloadsTool = toolkit.Define("list_workloads", "Show usage, timers and
 		}
 		out := &WorkloadList{Machine: place.Name()}
 		switch report, err := ReadWorkloads(s, place, in); {
-		case collect.CauseOf(err) == show.CauseNotAllowed, collect.CauseOf(err).IsRefusal(), collect.IsUnrecorded(err):
+		case session.CauseOf(err) == show.CauseNotAllowed, session.CauseOf(err).IsRefusal(), session.IsUnrecorded(err):
 			s.Miss(place.ProblemNode(), err)
 			out.InShort = out.Machine + " was not inspected."
 		case err != nil:
@@ -83,9 +86,9 @@ func (l *WorkloadList) Tables() []show.Table {
 }
 
 // ReadWorkloads answers list_workloads.
-func ReadWorkloads(s *collect.Session, place *collect.DockerPlace, in ListWorkloadsIn) (r workloads.Report, err error) {
+func ReadWorkloads(s *session.Session, place *docker.DockerPlace, in ListWorkloadsIn) (r workloads.Report, err error) {
 	s.Whole = true
-	query := workloadread.Query{Session: s, Place: collect.WithFallback(s, place), Name: in.Name}
+	query := workloadread.Query{Session: s, Place: docker.WithFallback(s, place), Name: in.Name}
 	switch {
 	case in.Topic == "services":
 		r, err = query.Services()
@@ -106,7 +109,7 @@ func ReadWorkloads(s *collect.Session, place *collect.DockerPlace, in ListWorklo
 
 // workloadPlace prefers a Docker host to the node or guest of the same name, which is the same
 // machine by a slower or more limited route.
-func workloadPlace(s *collect.Session, subject collect.Text) (*collect.DockerPlace, error) {
+func workloadPlace(s *session.Session, subject inventory.Text) (*docker.DockerPlace, error) {
 	name := string(subject)
 	hosts, _, err := collect.FindDockerPlaces(s, "", cmp.Or(strings.TrimPrefix(name, "host/"), name))
 	if err == nil {
@@ -115,26 +118,26 @@ func workloadPlace(s *collect.Session, subject collect.Text) (*collect.DockerPla
 	if len(s.Nodes) == 0 {
 		return nil, err
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedLive)
+	inv, err := collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedLive)
 	if err != nil {
 		return nil, err
 	}
-	target, err := lookup.MachineNamed(inv, subject, show.Each(s.Dockers, func(e *collect.Entry) string { return e.Dest })...)
+	target, err := lookup.MachineNamed(inv, subject, show.Each(s.Dockers, func(e *session.Entry) string { return e.Dest })...)
 	if err != nil {
 		return nil, err
 	}
 	if target.Guest != nil {
-		return collect.NewDockerPlace(target.Guest), nil
+		return docker.NewDockerPlace(target.Guest), nil
 	}
 	return nodePlace(target)
 }
 
-func nodePlace(target inspect.Target) (*collect.DockerPlace, error) {
+func nodePlace(target inspect.Target) (*docker.DockerPlace, error) {
 	entry, err := target.Cluster.At(target.Node)
 	if err != nil {
 		return nil, err
 	}
-	place := collect.NewDockerHost(entry)
+	place := docker.NewDockerHost(entry)
 	place.Place.Host = target.Node
 	return place, nil
 }

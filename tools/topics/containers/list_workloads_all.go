@@ -4,27 +4,30 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/workloads"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // allWorkloads puts the rows of all running machines into one report.
-func allWorkloads(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
+func allWorkloads(s *session.Session, in ListWorkloadsIn) (*WorkloadList, error) {
 	guests, inv, err := collect.FindDockerPlaces(s, "", "")
 	if err != nil {
 		return nil, err
 	}
-	var places []*collect.DockerPlace
+	var places []*docker.DockerPlace
 	for _, node := range inspect.Nodes(inv) {
 		place, err := nodePlace(node)
-		if s.Miss(node.Node, err); err == nil && !collect.IsDockerHost(s, place.Entry) {
+		if s.Miss(node.Node, err); err == nil && !docker.IsDockerHost(s, place.Entry) {
 			places = append(places, place)
 		}
 	}
-	places = append(places, slices.DeleteFunc(guests, (*collect.DockerPlace).Off)...)
+	places = append(places, slices.DeleteFunc(guests, (*docker.DockerPlace).Off)...)
 	reports, errs := make([]workloads.Report, len(places)), make([]error, len(places))
-	collect.Parallel(places, func(i int, place *collect.DockerPlace) {
+	concurrent.Parallel(places, func(i int, place *docker.DockerPlace) {
 		own := s.Isolated()
 		defer s.Inherit(own)
 		reports[i], errs[i] = ReadWorkloads(own, place, in)
@@ -33,10 +36,10 @@ func allWorkloads(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error)
 	var unread []string
 	for i, place := range places {
 		switch err := errs[i]; {
-		case err == nil, collect.AsError(err).Code == show.NotFound: // the name selects nothing there
+		case err == nil, session.AsError(err).Code == show.NotFound: // the name selects nothing there
 			out.Report = workloads.Merged(out.Report, place.Name(), reports[i])
 			continue
-		case collect.CauseOf(err) == show.CauseNotInspectable:
+		case session.CauseOf(err) == show.CauseNotInspectable:
 			s.Note(place.ProblemNode(), err)
 		default:
 			s.Miss(place.ProblemNode(), err)

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
@@ -18,17 +20,18 @@ import (
 	"pvelens/tools/model/ports"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse/runtimes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
 
 type stacksIn struct {
 	toolkit.Common
-	Stack string       `json:"stack,omitempty" help:"only this stack" pos:"true"`
-	Guest collect.Text `json:"guest,omitempty" help:"only in this guest"`
-	Host  string       `json:"host,omitempty" help:"only on this Docker host"`
-	Node  string       `json:"node,omitempty" help:"only on this node"`
-	State string       `json:"state,omitempty" help:"only in this state" enum:"running,unhealthy,partial,restarting,down,stopped,paused,finished,removed,unknown"`
+	Stack string         `json:"stack,omitempty" help:"only this stack" pos:"true"`
+	Guest inventory.Text `json:"guest,omitempty" help:"only in this guest"`
+	Host  string         `json:"host,omitempty" help:"only on this Docker host"`
+	Node  string         `json:"node,omitempty" help:"only on this node"`
+	State string         `json:"state,omitempty" help:"only in this state" enum:"running,unhealthy,partial,restarting,down,stopped,paused,finished,removed,unknown"`
 	toolkit.PagedForPeople
 }
 
@@ -165,22 +168,22 @@ var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with
 	"Lists Docker Compose stacks with their guest, state, published ports and directory, and says where they differ from their files. "+
 		"A stack that was taken down is listed as removed until its files are gone. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
-	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack"), EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
+	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack"), EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch}},
 	listStacks)
 
 // listStacks has every read of the list, in its order. The search for files is an early read, so on each
 // machine it has begun by the time its result is taken.
-func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
+func listStacks(s *session.Session, in stacksIn) (*stackList, error) {
 	places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 	if err != nil {
 		return nil, err
 	}
-	places = collect.ReadContainers(s, places)
+	places = docker.ReadContainers(s, places)
 	places = guestaddresses.WithLANAddresses(s, places)
-	runtimes := stackread.Of(s, places, collect.WaitUntilSure)
+	runtimes := stackread.Of(s, places, composefiles.WaitUntilSure)
 	for _, r := range runtimes {
 		if r.Unanswered != nil {
-			s.Miss(r.Place.Node, collect.Wrapf(r.Unanswered, "the Compose files in %s were not read", r.Name()))
+			s.Miss(r.Place.Node, session.Wrapf(r.Unanswered, "the Compose files in %s were not read", r.Name()))
 		}
 	}
 	return newStackList(toolkit.JudgeOf(s), in, runtimes, s.Begun), nil

@@ -8,13 +8,18 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/parse/workload"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -24,12 +29,12 @@ import (
 
 type storedIn struct {
 	toolkit.Common
-	Guest   collect.Text `json:"guest,omitempty" help:"only in this guest" pos:"true"`
-	Host    string       `json:"host,omitempty" help:"only on this Docker host"`
-	Node    string       `json:"node,omitempty" help:"only on this node"`
-	Project string       `json:"project,omitempty" help:"Compose project"`
-	Text    string       `json:"text,omitempty" help:"match name, stack or container"`
-	Unused  bool         `json:"unused,omitempty" help:"only those that no container uses, not even a stopped one"`
+	Guest   inventory.Text `json:"guest,omitempty" help:"only in this guest" pos:"true"`
+	Host    string         `json:"host,omitempty" help:"only on this Docker host"`
+	Node    string         `json:"node,omitempty" help:"only on this node"`
+	Project string         `json:"project,omitempty" help:"Compose project"`
+	Text    string         `json:"text,omitempty" help:"match name, stack or container"`
+	Unused  bool           `json:"unused,omitempty" help:"only those that no container uses, not even a stopped one"`
 	toolkit.PagedForPeople
 
 	sizes bool // asked for by an argument, and not as a column
@@ -51,7 +56,7 @@ type storedKind[T storedRow] struct {
 	noun    string
 	columns column.List[T]
 	// rows is false if Docker has not listed them.
-	rows func(*collect.Session, dockerobjects.Machine, stackfiles.Objects) ([]T, bool)
+	rows func(*session.Session, dockerobjects.Machine, stackfiles.Objects) ([]T, bool)
 	// sumUp is a sentence about the space that rows take, all of which have a size.
 	sumUp func(rows []T) string
 	// caution goes below a list that has an unused row.
@@ -76,9 +81,9 @@ type storedList[T storedRow] struct {
 func (k storedKind[T]) tool(title, description string) toolkit.Tool {
 	policy := toolkit.Policy[storedIn, *storedList[T]]{
 		ForPeople: true, Columns: column.Describe(k.columns, k.noun), Deep: storedIn.wantsSizes,
-		EarlyReads: []*collect.EarlyRead{collect.EarlySearch},
+		EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch},
 	}
-	return toolkit.Define(k.noun+"s", title, description, policy, func(s *collect.Session, in storedIn) (*storedList[T], error) {
+	return toolkit.Define(k.noun+"s", title, description, policy, func(s *session.Session, in storedIn) (*storedList[T], error) {
 		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {
 			return nil, err
@@ -87,14 +92,14 @@ func (k storedKind[T]) tool(title, description string) toolkit.Tool {
 	})
 }
 
-func (k storedKind[T]) list(s *collect.Session, places []*collect.DockerPlace, in storedIn) *storedList[T] {
-	places = collect.ReadContainers(s, places)
-	out := &storedList[T]{NotSearched: UnsearchedMachines(model.Places(collect.Answers(places))), kind: k, view: in.View(), lacksSize: !in.wantsSizes()}
-	places = show.Only(places, func(p *collect.DockerPlace) bool {
+func (k storedKind[T]) list(s *session.Session, places []*docker.DockerPlace, in storedIn) *storedList[T] {
+	places = docker.ReadContainers(s, places)
+	out := &storedList[T]{NotSearched: UnsearchedMachines(model.Places(docker.Answers(places))), kind: k, view: in.View(), lacksSize: !in.wantsSizes()}
+	places = show.Only(places, func(p *docker.DockerPlace) bool {
 		return p.Place.Status == model.PlaceOK && (p.Place.Runtime == "docker" || p.Place.Runtime == "podman")
 	})
 	found, reasons := make([][]T, len(places)), make([]string, len(places))
-	collect.Parallel(places, func(i int, p *collect.DockerPlace) { found[i], reasons[i] = k.read(s, p, places, in.wantsSizes()) })
+	concurrent.Parallel(places, func(i int, p *docker.DockerPlace) { found[i], reasons[i] = k.read(s, p, places, in.wantsSizes()) })
 	out.NotSearched = append(out.NotSearched, show.Only(reasons, func(reason string) bool { return reason != "" })...)
 	named := column.Select(k.columns, out.view, show.Only(slices.Concat(found...), func(row T) bool { return in.names(row.Common()) }))
 	has := func(state dockerobjects.State) func(T) bool {
@@ -139,14 +144,14 @@ func (k storedKind[T]) doubts(rows []T) string {
 }
 
 // read returns the rows of one of the runtimes, or else why they are not known.
-func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, runtimes []*collect.DockerPlace, withSizes bool) (rows []T, unread string) {
+func (k storedKind[T]) read(s *session.Session, p *docker.DockerPlace, runtimes []*docker.DockerPlace, withSizes bool) (rows []T, unread string) {
 	if p.Place.Runtime != "docker" || p.Place.User != "" {
 		return nil, RuntimePlace(p.Place) + ": the " + k.noun + "s of " + show.Either(p.Place.Runtime == "docker", "rootless Docker", "Podman")
 	}
 	m := dockerobjects.Machine{RuntimeAnswer: p.RuntimeAnswer}
 	m.IsWhole = p.Err == nil && p.Undescribed == nil && !slices.ContainsFunc(p.Containers, func(c model.Container) bool { return c.Told == nil })
 	if !m.IsWhole && p.Err == nil && p.Undescribed == nil {
-		s.Miss(p.ProblemNode(), collect.Errorf(show.Internal, "%s: a container was removed while it was read, and may be recreated", p.Name()).WithHint("try again"))
+		s.Miss(p.ProblemNode(), session.Errorf(show.Internal, "%s: a container was removed while it was read, and may be recreated", p.Name()).WithHint("try again"))
 	}
 	for _, other := range runtimes {
 		if other != p && other.Place.Where == p.Place.Where {
@@ -155,14 +160,14 @@ func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, runtimes
 	}
 	var objects stackfiles.Objects
 	var err error
-	collect.Together(
-		func() { objects, err = collect.ReadDockerObjects(s, p) },
+	concurrent.Together(
+		func() { objects, err = composefiles.ReadDockerObjects(s, p) },
 		func() {
-			m.Stacks, m.Seen = stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks, collect.LoadSeenStacks(s, p)
+			m.Stacks, m.Seen = stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks, docker.LoadSeenStacks(s, p)
 		},
 		func() {
 			if withSizes {
-				disk, err := workloadread.Query{Session: s, Place: collect.WithFallback(s, p)}.Disk()
+				disk, err := workloadread.Query{Session: s, Place: docker.WithFallback(s, p)}.Disk()
 				s.Miss(p.ProblemNode(), err)
 				m.Sizes = model.ValueOr(disk.Objects, workload.DiskObjects{})
 			}
@@ -172,7 +177,7 @@ func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, runtimes
 	if isKnown {
 		return rows, ""
 	}
-	s.Miss(p.ProblemNode(), cmp.Or(err, error(collect.Errorf(show.Internal, "%s: Docker did not list its %ss", p.Name(), k.noun))))
+	s.Miss(p.ProblemNode(), cmp.Or(err, error(session.Errorf(show.Internal, "%s: Docker did not list its %ss", p.Name(), k.noun))))
 	return nil, p.Name() + ": its " + k.noun + "s could not be read"
 }
 
@@ -221,8 +226,8 @@ func storedColumns[T storedRow](name column.Column[T], further ...column.Column[
 }
 
 // storedForModel answers the topics volumes and images of list_workloads.
-func storedForModel(s *collect.Session, in ListWorkloadsIn) (*WorkloadList, error) {
-	collect.Declare(s, collect.EarlySearch)
+func storedForModel(s *session.Session, in ListWorkloadsIn) (*WorkloadList, error) {
+	docker.Declare(s, composefiles.EarlySearch)
 	quiet := s.Isolated() // another machine does not matter if one is named
 	places, inv, err := collect.FindDockerPlaces(quiet, "", "")
 	if err != nil {

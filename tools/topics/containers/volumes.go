@@ -3,10 +3,10 @@ package containers
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/parse/stackfiles"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -27,7 +27,7 @@ var volumeColumns = storedColumns(
 
 var volumeKind = storedKind[dockerobjects.Volume]{
 	noun: "volume", columns: volumeColumns,
-	rows: func(_ *collect.Session, m dockerobjects.Machine, listed stackfiles.Objects) ([]dockerobjects.Volume, bool) {
+	rows: func(_ *session.Session, m dockerobjects.Machine, listed stackfiles.Objects) ([]dockerobjects.Volume, bool) {
 		return m.Volumes(listed.Volumes.Value), listed.Volumes.IsKnown
 	},
 	sumUp: func(unused []dockerobjects.Volume) string {

@@ -8,12 +8,17 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -41,16 +46,16 @@ type FreePortList struct {
 
 type freePortIn struct {
 	toolkit.Common
-	Guest collect.Text `json:"guest" help:"guest or Docker host" pos:"true" required:"true"`
-	Range string       `json:"range,omitempty" help:"FIRST-LAST, or one port; default: 8000-8999" pos:"true" max:"32"`
-	Count int          `json:"count,omitempty" help:"number of ports" min:"1" max:"16" default:"1"`
+	Guest inventory.Text `json:"guest" help:"guest or Docker host" pos:"true" required:"true"`
+	Range string         `json:"range,omitempty" help:"FIRST-LAST, or one port; default: 8000-8999" pos:"true" max:"32"`
+	Count int            `json:"count,omitempty" help:"number of ports" min:"1" max:"16" default:"1"`
 }
 
 // FreePortTool suggests a port to people. Models have the argument free of list_services.
 var FreePortTool = toolkit.Define("free_port", "Suggest a free port in a guest, or check one",
 	"Suggests the lowest port that nothing claims for TCP or UDP: no listener, stopped container, removed stack, unapplied edit or known proxy.",
 	toolkit.Policy[freePortIn, *FreePortList]{ForPeople: true},
-	func(s *collect.Session, in freePortIn) (*FreePortList, error) {
+	func(s *session.Session, in freePortIn) (*FreePortList, error) {
 		found, err := findFreePorts(s, in)
 		if err != nil {
 			return nil, err
@@ -69,22 +74,22 @@ func OnlyFreePorts(t toolkit.Tool) toolkit.Tool {
 	return t
 }
 
-func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
+func findFreePorts(s *session.Session, in freePortIn) (*FreePorts, error) {
 	within, err := portclaims.ParseRange(in.Range)
 	if err != nil {
-		return nil, collect.Errorf(show.InvalidArgument, "%v", err).WithHint("write a range as 8000-8999")
+		return nil, session.Errorf(show.InvalidArgument, "%v", err).WithHint("write a range as 8000-8999")
 	}
 	s.Whole = true
-	collect.Declare(s, collect.EarlySearch)
+	docker.Declare(s, composefiles.EarlySearch)
 	place, inv, err := machineOfPorts(s, in.Guest)
 	if err != nil {
 		return nil, err
 	}
-	var places []*collect.DockerPlace
+	var places []*docker.DockerPlace
 	var hosts []services.Host
 	var unreadProxies []string
-	collect.Together(
-		func() { places = collect.ReadContainers(s, []*collect.DockerPlace{place}) },
+	concurrent.Together(
+		func() { places = docker.ReadContainers(s, []*docker.DockerPlace{place}) },
 		func() { hosts, unreadProxies = surveyProxies(s, inv) },
 	)
 	out := &FreePorts{Machine: place.Name(), Range: within.String(), Free: []int{}, Skipped: []portclaims.Claim{}, wanted: in.Count}
@@ -94,10 +99,10 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 		out.settle(s)
 		return out, nil
 	}
-	own := survey.Listeners(s.Isolated(), inv, collect.Answers(places)) // which names the containers among them, and sends nothing
+	own := survey.Listeners(s.Isolated(), inv, docker.Answers(places)) // which names the containers among them, and sends nothing
 	host = *model.Find(own, func(h services.Host) bool { return h.Subject == host.Subject })
-	containers, remembered := model.Containers(collect.Answers(places)...), lastUsers(s, host)
-	ofStacks, unreadStacks := claimsOfStacks(s, host, places, collect.WaitUntilSure)
+	containers, remembered := model.Containers(docker.Answers(places)...), lastUsers(s, host)
+	ofStacks, unreadStacks := claimsOfStacks(s, host, places, composefiles.WaitUntilSure)
 	ofProxies := show.Only(portclaims.OfProxies(hosts, sites.Listed(s, hosts)), func(c portclaims.Claim) bool {
 		return c.Subject == "" || c.Subject == host.Subject
 	})
@@ -129,27 +134,27 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 }
 
 // settle makes the result complete if its answer stands, whatever else could not be read.
-func (f *FreePorts) settle(s *collect.Session) {
+func (f *FreePorts) settle(s *session.Session) {
 	if f.Missing == nil {
 		s.Proven()
 		return
 	}
 	if s.IsComplete() {
-		s.Note("", collect.Errorf(show.Unsupported, "not checked: %s", show.Few(f.Missing)))
+		s.Note("", session.Errorf(show.Unsupported, "not checked: %s", show.Few(f.Missing)))
 	}
 	s.Incomplete()
 }
 
 // machineOfPorts finds a guest, or else a Docker host. inv is nil in a profile without nodes.
-func machineOfPorts(s *collect.Session, name collect.Text) (_ *collect.DockerPlace, inv *collect.Inventory, err error) {
+func machineOfPorts(s *session.Session, name inventory.Text) (_ *docker.DockerPlace, inv *inventory.Inventory, err error) {
 	if len(s.Nodes) > 0 {
 		s.Ahead("processes")
-		if inv, err = collect.ReadInventory(s, collect.NeedContainers|collect.NeedConfigs|collect.NeedLive); err != nil {
+		if inv, err = collect.ReadInventory(s, inventory.NeedContainers|inventory.NeedConfigs|inventory.NeedLive); err != nil {
 			return nil, nil, err
 		}
-		var guest *collect.Place
+		var guest *inventory.Place
 		if guest, err = inv.Find(name); err == nil {
-			return collect.NewDockerPlace(guest), inv, nil
+			return docker.NewDockerPlace(guest), inv, nil
 		}
 	}
 	hosts, _, hostErr := collect.FindDockerPlaces(s, "", strings.TrimPrefix(string(name), "host/"))
@@ -159,7 +164,7 @@ func machineOfPorts(s *collect.Session, name collect.Text) (_ *collect.DockerPla
 	return hosts[0], inv, nil
 }
 
-func whyPortsAreUnread(h services.Host, p *collect.DockerPlace) string {
+func whyPortsAreUnread(h services.Host, p *docker.DockerPlace) string {
 	switch {
 	case p.Guest != nil && p.Guest.Template:
 		return "it is a template"
@@ -170,7 +175,7 @@ func whyPortsAreUnread(h services.Host, p *collect.DockerPlace) string {
 }
 
 // unreadContainers names the containers of one machine whose ports are not known.
-func unreadContainers(places []*collect.DockerPlace, remembered []portclaims.Claim) (doubts []string) {
+func unreadContainers(places []*docker.DockerPlace, remembered []portclaims.Claim) (doubts []string) {
 	for _, p := range places {
 		switch status := p.Place.Status; {
 		case p.Place.Runtime == string(services.Kubernetes):
@@ -179,7 +184,7 @@ func unreadContainers(places []*collect.DockerPlace, remembered []portclaims.Cla
 		case status == model.PlaceDaemonStopped:
 			doubts = append(doubts, "its containers: "+p.Place.Reason+"; start Docker, or uninstall it if it is not used")
 		case p.Err != nil:
-			e := collect.AsError(p.Err)
+			e := session.AsError(p.Err)
 			doubts = append(doubts, "its containers: "+show.Join("; ", strings.TrimPrefix(e.Message, p.Name()+": "), e.Hint))
 		default:
 			doubts = append(doubts, "its containers: "+p.Place.Reason)
@@ -245,14 +250,14 @@ func (l *FreePortList) Proven() (ports []string, isAll, hasCaveat bool) {
 }
 
 // freePortsForModel answers the argument free of list_services.
-func freePortsForModel(s *collect.Session, in listServicesIn) (*ServiceList, error) {
+func freePortsForModel(s *session.Session, in listServicesIn) (*ServiceList, error) {
 	guest := cmp.Or(in.Guest, in.Name)
 	if guest == "" {
-		return nil, collect.Errorf(show.InvalidArgument, "a free port needs a guest").
+		return nil, session.Errorf(show.InvalidArgument, "a free port needs a guest").
 			WithHint("%s", show.Either(s.Env.Uncut, "run `pvelens ports free GUEST`", "set guest to a guest or Docker host"))
 	}
 	if in.Node != "" {
-		guest += " on " + collect.Text(in.Node)
+		guest += " on " + inventory.Text(in.Node)
 	}
 	found, err := findFreePorts(s, freePortIn{Guest: guest, Range: cmp.Or(in.Range, show.If(in.Port != 0, strconv.Itoa(in.Port))), Count: 1})
 	if err != nil {

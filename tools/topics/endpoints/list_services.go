@@ -7,11 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -42,16 +45,16 @@ type ServiceList struct {
 type listServicesIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Name     collect.Text `json:"name,omitempty" help:"service, project, guest, node, address or :port" pos:"true"`
-	Guest    collect.Text `json:"guest,omitempty" help:"only in this guest"`
-	Node     string       `json:"node,omitempty" help:"only on this node"`
-	Port     int          `json:"port,omitempty" help:"only on this port" min:"1" max:"65535"`
-	Protocol string       `json:"protocol,omitempty" help:"only this protocol" enum:"tcp,udp"`
-	Reach    string       `json:"reach,omitempty" help:"only with this reach" enum:"lan,restricted,loopback,blocked,unknown"`
-	All      bool         `json:"all,omitempty" help:"include system services, such as SSH"`
-	Failed   bool         `json:"failed,omitempty" help:"only failed services and jobs"`
-	Free     bool         `json:"free,omitempty" help:"suggest a free port in guest instead, or check port"`
-	Range    string       `json:"range,omitempty" help:"with free; default: 8000-8999" max:"32"`
+	Name     inventory.Text `json:"name,omitempty" help:"service, project, guest, node, address or :port" pos:"true"`
+	Guest    inventory.Text `json:"guest,omitempty" help:"only in this guest"`
+	Node     string         `json:"node,omitempty" help:"only on this node"`
+	Port     int            `json:"port,omitempty" help:"only on this port" min:"1" max:"65535"`
+	Protocol string         `json:"protocol,omitempty" help:"only this protocol" enum:"tcp,udp"`
+	Reach    string         `json:"reach,omitempty" help:"only with this reach" enum:"lan,restricted,loopback,blocked,unknown"`
+	All      bool           `json:"all,omitempty" help:"include system services, such as SSH"`
+	Failed   bool           `json:"failed,omitempty" help:"only failed services and jobs"`
+	Free     bool           `json:"free,omitempty" help:"suggest a free port in guest instead, or check port"`
+	Range    string         `json:"range,omitempty" help:"with free; default: 8000-8999" max:"32"`
 }
 
 // ListServicesTool is the tool list_services.
@@ -63,7 +66,7 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 		FirstToGo:   "NotInspected:3 Sites:60 Items:1",
 		DropUnasked: (*ServiceList).dropUnasked,
 	},
-	func(s *collect.Session, in listServicesIn) (*ServiceList, error) {
+	func(s *session.Session, in listServicesIn) (*ServiceList, error) {
 		if in.Free || in.Range != "" {
 			return freePortsForModel(s, in)
 		}
@@ -75,7 +78,7 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 			return nil, err
 		}
 		if scope.query.Port != 0 {
-			collect.Declare(s, collect.EarlySearch)
+			docker.Declare(s, composefiles.EarlySearch)
 		}
 		hosts := scope.survey(s)
 		for _, h := range hosts {

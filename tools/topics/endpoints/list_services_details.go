@@ -4,11 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 )
 
 // serviceGone is the state of a service that only the baseline knows.
@@ -16,7 +17,7 @@ const serviceGone services.State = "gone"
 
 // WithServiceDetails adds what a survey leaves out: the reach of each port, and the services
 // that should run and do not.
-func WithServiceDetails(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []services.Host {
+func WithServiceDetails(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []services.Host {
 	survey.Reach(s, inv, hosts)
 	known := baseline.Load(s)
 	detailed := survey.WithInactive(s, inv, hosts)

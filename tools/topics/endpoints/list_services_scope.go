@@ -7,11 +7,15 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -19,19 +23,19 @@ import (
 
 // A serviceScope is what list_services reads, and which rows of it are wanted.
 type serviceScope struct {
-	inv   *collect.Inventory // nil if the profile has only Docker hosts
-	guest *collect.Place     // nil for all
-	site  collect.Site       // zero for all
+	inv   *inventory.Inventory // nil if the profile has only Docker hosts
+	guest *inventory.Place     // nil for all
+	site  inventory.Site       // zero for all
 	query servicelist.Query
 }
 
-func newServiceScope(s *collect.Session, in listServicesIn) (scope serviceScope, err error) {
+func newServiceScope(s *session.Session, in listServicesIn) (scope serviceScope, err error) {
 	s.Whole = true
 	scope.query = servicelist.Query{Port: in.Port, Protocol: procfs.Protocol(in.Protocol), Reach: services.Reach(in.Reach), All: in.All, Failed: in.Failed}
 	needsCluster := len(s.Dockers) == 0 || in.Guest != "" || in.Node != ""
 	if needsCluster || len(s.Nodes) > 0 {
 		s.Ahead("lxc-services", "processes", "node-units")
-		scope.inv, err = collect.ReadInventory(s, collect.NeedConfigs|collect.NeedPools|collect.NeedCluster|collect.NeedLive)
+		scope.inv, err = collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedPools|inventory.NeedCluster|inventory.NeedLive)
 		if err != nil && needsCluster {
 			return scope, err
 		}
@@ -43,7 +47,7 @@ func newServiceScope(s *collect.Session, in listServicesIn) (scope serviceScope,
 		}
 	}
 	if in.Guest != "" {
-		if scope.guest, err = scope.inv.Find(in.Guest + collect.Text(show.If(in.Node != "", " on "+in.Node))); err != nil {
+		if scope.guest, err = scope.inv.Find(in.Guest + inventory.Text(show.If(in.Node != "", " on "+in.Node))); err != nil {
 			return scope, err
 		}
 	}
@@ -74,12 +78,12 @@ func (scope *serviceScope) interpret(name string) error {
 	}
 	port, portErr := userinput.Port(name)
 	if ref, err := userinput.Guest(name); err == nil && ref.VMID != 0 && scope.inv != nil && scope.guest == nil {
-		guest, err := scope.inv.Find(collect.Text(name))
+		guest, err := scope.inv.Find(inventory.Text(name))
 		if err == nil {
 			scope.guest = guest
 			return nil
 		}
-		if isOnlyGuest := portErr != nil && (ref.Name == "" || strings.Contains(name, " ")); isOnlyGuest || collect.AsError(err).Code == show.Ambiguous {
+		if isOnlyGuest := portErr != nil && (ref.Name == "" || strings.Contains(name, " ")); isOnlyGuest || session.AsError(err).Code == show.Ambiguous {
 			return err
 		}
 	}
@@ -89,7 +93,7 @@ func (scope *serviceScope) interpret(name string) error {
 	}
 	if m := portPart.FindStringSubmatch(name); m != nil {
 		if _, err := userinput.Port(cmp.Or(m[1:]...)); err != nil {
-			return collect.Errorf(show.InvalidArgument, "%v", err)
+			return session.Errorf(show.InvalidArgument, "%v", err)
 		}
 	}
 	if scope.inv != nil && name != "" && scope.site.Node == "" {
@@ -106,10 +110,10 @@ func (scope *serviceScope) interpret(name string) error {
 
 // survey reads the hosts in scope. One that can never be inspected, such as a VM without an
 // agent, leaves the result complete unless it is the one that was asked for.
-func (scope serviceScope) survey(s *collect.Session) []services.Host {
+func (scope serviceScope) survey(s *session.Session) []services.Host {
 	view := s.ForCheck()
 	var hosts []services.Host
-	collect.Together(
+	concurrent.Together(
 		func() { hosts = scope.hosts(view) },
 		func() { survey.Prefetch(view, scope.guests()) },
 	)
@@ -121,29 +125,29 @@ func (scope serviceScope) survey(s *collect.Session) []services.Host {
 	for _, problem := range view.Gaps() {
 		switch {
 		case problem.Cause == show.CauseNodeOffline:
-			s.Miss(problem.Node, collect.NodeOffline(problem.Node))
+			s.Miss(problem.Node, session.NodeOffline(problem.Node))
 		case problem.Cause != show.CauseNotInspectable:
 			s.Incomplete()
 		case scope.guest != nil:
-			s.Miss(problem.Node, (*collect.Error)(&problem))
+			s.Miss(problem.Node, (*session.Error)(&problem))
 		}
 	}
 	return hosts
 }
 
-func (scope serviceScope) guests() []*collect.Place {
+func (scope serviceScope) guests() []*inventory.Place {
 	switch {
 	case scope.guest != nil:
-		return []*collect.Place{scope.guest}
+		return []*inventory.Place{scope.guest}
 	case scope.inv == nil:
 		return nil
 	}
-	return show.Only(slices.Concat(show.Each(scope.inv.Clusters, scope.inv.Places)...), func(p *collect.Place) bool {
+	return show.Only(slices.Concat(show.Each(scope.inv.Clusters, scope.inv.Places)...), func(p *inventory.Place) bool {
 		return !p.Template && (scope.site.Node == "" || p.In == scope.site.Cluster && p.Node == scope.site.Node)
 	})
 }
 
-func (scope serviceScope) hosts(s *collect.Session) []services.Host {
+func (scope serviceScope) hosts(s *session.Session) []services.Host {
 	if scope.guest == nil && scope.site.Node == "" {
 		runtimes := survey.Runtimes(s, scope.inv)
 		hosts := survey.All(s, scope.inv, runtimes)
@@ -154,16 +158,16 @@ func (scope serviceScope) hosts(s *collect.Session) []services.Host {
 	if scope.guest == nil {
 		jobs = append(jobs, func() services.Host { return survey.Node(s, scope.inv, scope.site) })
 	}
-	withRuntimes := map[string]*collect.DockerPlace{}
-	for _, place := range collect.ScannedDockerPlaces(s.Isolated(), scope.inv) { // other nodes may be offline
+	withRuntimes := map[string]*docker.DockerPlace{}
+	for _, place := range docker.ScannedPlaces(s.Isolated(), scope.inv) { // other nodes may be offline
 		withRuntimes[place.Place.Subject("")] = place
 	}
 	for _, p := range scope.guests() {
-		var places []*collect.DockerPlace
+		var places []*docker.DockerPlace
 		if place, ok := withRuntimes[p.Subject()]; ok {
 			places = append(places, place)
 		}
-		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, collect.Answers(collect.ReadContainers(s, places))) })
+		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, docker.Answers(docker.ReadContainers(s, places))) })
 	}
-	return collect.Each(jobs, func(job func() services.Host) services.Host { return job() })
+	return concurrent.Each(jobs, func(job func() services.Host) services.Host { return job() })
 }

@@ -3,14 +3,16 @@ package endpoints
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/why"
@@ -18,8 +20,8 @@ import (
 
 // askSites probes the sites of the listed services. If the list is not filtered, it includes those of
 // its hosts that lead to no known service, and in a list of the whole profile the devices and backup servers.
-func (scope serviceScope) askSites(s *collect.Session, hosts []services.Host, rows []servicelist.Row, port int, unfiltered bool) []uptime.Row {
-	if !collect.AreProbesOn(s) {
+func (scope serviceScope) askSites(s *session.Session, hosts []services.Host, rows []servicelist.Row, port int, unfiltered bool) []uptime.Row {
+	if !probes.AreOn(s) {
 		return nil
 	}
 	isWhole := scope.guest == nil && scope.site.Node == ""
@@ -62,7 +64,7 @@ func (scope serviceScope) askSites(s *collect.Session, hosts []services.Host, ro
 }
 
 // withProxies reads the hosts and the proxies in front of them. Without a baseline, any machine may have one.
-func (scope serviceScope) withProxies(s *collect.Session, hosts []services.Host) *why.TraceSource {
+func (scope serviceScope) withProxies(s *session.Session, hosts []services.Host) *why.TraceSource {
 	remembered, _ := baseline.Known(s)
 	source := why.NewTraceSource(s, scope.inv, locate.Open(s, scope.inv, remembered))
 	if len(remembered) == 0 {
@@ -87,7 +89,7 @@ func isUneventful(site uptime.Row) bool {
 }
 
 // WithSites adds the routes of the hosts' proxies, and the sites of their services.
-func WithSites(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []services.Host {
+func WithSites(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []services.Host {
 	remembered, _ := baseline.Known(s)
 	return sites.Survey(s, inv, hosts, remembered)
 }

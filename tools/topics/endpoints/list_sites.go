@@ -6,8 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
@@ -16,6 +17,7 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -80,7 +82,7 @@ func expiryDate(d uptime.Description) string {
 type listSitesIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Name collect.Text `json:"name,omitempty" help:"URL, part of a host name, service or guest" pos:"true"`
+	Name inventory.Text `json:"name,omitempty" help:"URL, part of a host name, service or guest" pos:"true"`
 }
 
 // ListSitesTool is the tool list_sites.
@@ -88,7 +90,7 @@ var ListSitesTool = toolkit.Define("list_sites", "List web sites with their rout
 	"Lists each site's proxy, upstreams, the file or container labels that define its route, and whether a login is in front. "+
 		"If probes are allowed, adds its state, the address that its name resolves to, and its certificate's issuer and names.",
 	toolkit.Policy[listSitesIn, *siteList]{MaxBytes: 2 * toolkit.MaxList, Columns: column.Describe(siteColumns, "site")}, // a site has a long row
-	func(s *collect.Session, in listSitesIn) (*siteList, error) {
+	func(s *session.Session, in listSitesIn) (*siteList, error) {
 		plan, err := planAllSites(s)
 		if err != nil {
 			return nil, err
@@ -108,7 +110,7 @@ var ListSitesTool = toolkit.Define("list_sites", "List web sites with their rout
 			chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
 		}
 		isPartial := len(out.NotInspected) > 0 || !s.IsComplete()
-		if collect.AreProbesOn(s) {
+		if probes.AreOn(s) {
 			asked := show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) })
 			plan.Ask(s, asked, sitecheck.Diagnosis)
 			why.AskRedirectTargets(s, plan, asked, nil)
@@ -128,7 +130,7 @@ var ListSitesTool = toolkit.Define("list_sites", "List web sites with their rout
 	})
 
 // planAllSites reads every machine, because what a request would reach decides whether it may be sent.
-func planAllSites(s *collect.Session) (*sitecheck.Plan, error) {
+func planAllSites(s *session.Session) (*sitecheck.Plan, error) {
 	scope, err := newServiceScope(s, listServicesIn{})
 	if err != nil {
 		return nil, err
@@ -139,7 +141,7 @@ func planAllSites(s *collect.Session) (*sitecheck.Plan, error) {
 	WithSites(view, scope.inv, hosts) // reports what the plan would skip in silence
 	for _, problem := range view.Gaps() {
 		if problem.Cause != show.CauseNotInspectable {
-			s.Miss(problem.Node, (*collect.Error)(&problem))
+			s.Miss(problem.Node, (*session.Error)(&problem))
 		}
 	}
 	return sitecheck.New(s, scope.inv, hosts), nil
@@ -172,7 +174,7 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 			strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
 	}
 	return show.Only(all, func(site *uptime.Site) bool {
-		return !collect.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(slices.Concat(site.Endpoints(), site.Applications), isNamed)
+		return !session.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(slices.Concat(site.Endpoints(), site.Applications), isNamed)
 	})
 }
 

@@ -5,19 +5,21 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // surveyProxies reads the listeners of all machines, and the routes of their proxies. It asks only for the
 // containers of machines with a web server. doubts are the failures that may hide a proxy.
-func surveyProxies(s *collect.Session, inv *collect.Inventory) (hosts []services.Host, doubts []string) {
+func surveyProxies(s *session.Session, inv *inventory.Inventory) (hosts []services.Host, doubts []string) {
 	quiet := s.Isolated()
 	mayProxy := map[string]bool{}
 	for _, h := range survey.Listeners(quiet, inv, nil) {
@@ -25,25 +27,25 @@ func surveyProxies(s *collect.Session, inv *collect.Inventory) (hosts []services
 	}
 	for _, gap := range quiet.Gaps() {
 		if !gap.Cause.IsLimit() {
-			s.Miss(gap.Node, (*collect.Error)(&gap))
+			s.Miss(gap.Node, (*session.Error)(&gap))
 			doubts = show.AppendOnce(doubts, "a machine that may have a proxy: "+gap.Message)
 		}
 	}
-	places := show.Only(collect.ScannedDockerPlaces(quiet, inv), func(p *collect.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
-	hosts = survey.Listeners(quiet, inv, collect.Answers(collect.ReadContainers(quiet, places)))
+	places := show.Only(docker.ScannedPlaces(quiet, inv), func(p *docker.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
+	hosts = survey.Listeners(quiet, inv, docker.Answers(docker.ReadContainers(quiet, places)))
 	remembered, _ := baseline.Known(s)
 	hosts, failures := sites.SurveyProxies(quiet, inv, hosts, remembered)
 	return hosts, append(doubts, failures...)
 }
 
 // lastUsers returns the ports that scans have seen in use on a host.
-func lastUsers(s *collect.Session, h services.Host) []portclaims.Claim {
+func lastUsers(s *session.Session, h services.Host) []portclaims.Claim {
 	record, _ := baseline.Load(s).For(h)
 	return portclaims.OfLastUsers(h, record.PortOwners(), s.Judged)
 }
 
 // claimsBeside returns the claims on the query's port that its rows do not show.
-func (scope serviceScope) claimsBeside(s *collect.Session, hosts []services.Host, rows []servicelist.Row, q servicelist.Query) []portclaims.Claim {
+func (scope serviceScope) claimsBeside(s *session.Session, hosts []services.Host, rows []servicelist.Row, q servicelist.Query) []portclaims.Claim {
 	if q.Port == 0 || q.Text != "" || q.Reach != "" || q.Failed {
 		return nil
 	}

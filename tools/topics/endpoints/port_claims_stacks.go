@@ -3,17 +3,21 @@ package endpoints
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/stackread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/stackstate"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // claimsOfStacks takes the runtimes of one machine. doubts are the stacks that may claim further ports.
-func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.DockerPlace, patience collect.Patience) (claims []portclaims.Claim, doubts []string) {
+func claimsOfStacks(s *session.Session, h services.Host, places []*docker.DockerPlace, patience composefiles.Patience) (claims []portclaims.Claim, doubts []string) {
 	for _, r := range stackread.Of(s, places, patience) {
 		claims = append(claims, portclaims.OfFiles(h, r.Naming.Files)...)
 		for _, stack := range r.Stacks {
@@ -39,14 +43,14 @@ func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
 }
 
 // claimsOfStacksOn takes hosts whose runtimes the session has asked already.
-func claimsOfStacksOn(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []portclaims.Claim {
+func claimsOfStacksOn(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []portclaims.Claim {
 	quiet := s.Isolated()
-	places := model.Index(collect.ScannedDockerPlaces(quiet, inv), func(p **collect.DockerPlace) string { return (*p).Place.Subject("") })
-	found := collect.Each(hosts, func(h services.Host) []portclaims.Claim {
+	places := model.Index(docker.ScannedPlaces(quiet, inv), func(p **docker.DockerPlace) string { return (*p).Place.Subject("") })
+	found := concurrent.Each(hosts, func(h services.Host) []portclaims.Claim {
 		if len(h.Runtimes) == 0 || places[h.Subject] == nil {
 			return nil
 		}
-		own, _ := claimsOfStacks(quiet, h, collect.ReadContainers(quiet, []*collect.DockerPlace{*places[h.Subject]}), collect.WaitBriefly)
+		own, _ := claimsOfStacks(quiet, h, docker.ReadContainers(quiet, []*docker.DockerPlace{*places[h.Subject]}), composefiles.WaitBriefly)
 		return own
 	})
 	return slices.Concat(found...)

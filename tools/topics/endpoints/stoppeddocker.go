@@ -3,28 +3,31 @@ package endpoints
 import (
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // MissStoppedDockers makes a result incomplete for each host whose stopped Docker has containers, and returns
 // those problems. Without a memory of any, it looks for their files only where a service suggests Docker.
-func MissStoppedDockers(s *collect.Session, inv *collect.Inventory, hosts []services.Host) []*collect.Error {
+func MissStoppedDockers(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []*session.Error {
 	suspects := show.Only(hosts, func(h services.Host) bool { return h.DockerStopped || mayHaveStoppedDocker(h) })
 	if suspects == nil {
 		return nil
 	}
-	places := collect.AllDockerPlaces(s.Isolated(), inv)
-	return slices.Concat(collect.Each(suspects, func(h services.Host) []*collect.Error {
-		found := model.Find(places, func(p *collect.DockerPlace) bool { return p.Place.Subject("") == h.Subject })
-		if found == nil || !h.DockerStopped && !collect.ListRootRuntime(s, *found).Place.HidesContainers {
+	places := docker.AllPlaces(s.Isolated(), inv)
+	return slices.Concat(concurrent.Each(suspects, func(h services.Host) []*session.Error {
+		found := model.Find(places, func(p *docker.DockerPlace) bool { return p.Place.Subject("") == h.Subject })
+		if found == nil || !h.DockerStopped && !docker.ListRootRuntime(s, *found).Place.HidesContainers {
 			return nil
 		}
-		problem := collect.DockerStopped((*found).Place.Where)
+		problem := docker.DockerStopped((*found).Place.Where)
 		s.Miss((*found).ProblemNode(), problem)
-		return []*collect.Error{problem}
+		return []*session.Error{problem}
 	})...)
 }
 

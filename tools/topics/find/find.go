@@ -7,11 +7,16 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/stackread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
@@ -22,7 +27,7 @@ import (
 type findIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Text collect.Text `json:"text" help:"name, VMID, tag, image, volume, path, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
+	Text inventory.Text `json:"text" help:"name, VMID, tag, image, volume, path, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
 }
 
 // Finds is what was found under a text. NotSearched names places whose containers
@@ -59,8 +64,8 @@ const reservedAddress = "reservation"
 var FindTool = toolkit.Define("find", "Find a guest, container, image, address, port or tag",
 	"Searches guests, Docker containers and volumes, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
-	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1", EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
-	func(s *collect.Session, in findIn) (*Finds, error) {
+	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1", EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch}},
+	func(s *session.Session, in findIn) (*Finds, error) {
 		query, err := parseFindQuery(string(in.Text))
 		if err != nil {
 			return nil, err
@@ -77,11 +82,11 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 			}
 		}
 		var ofNodes equipment
-		collect.Together(
+		concurrent.Together(
 			func() { places = f.readContainers(places) },
 			func() { ofNodes = f.readEquipment() },
 		)
-		answers := collect.Answers(places)
+		answers := docker.Answers(places)
 		for _, p := range model.Places(answers) {
 			if p.Status != model.PlaceOK && p.Status != model.PlaceNoDocker {
 				f.out.NotSearched = append(f.out.NotSearched, p.Text())
@@ -93,7 +98,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 			f.searchKnownAddresses(answers)
 		}
 		f.searchDocker(containers)
-		f.searchRemoved(stackread.Of(s, places, collect.WaitBriefly))
+		f.searchRemoved(stackread.Of(s, places, composefiles.WaitBriefly))
 		mayBeName := !query.address.IsValid() && query.port.Number == 0
 		if mayBeName {
 			f.searchSites(answers)
@@ -184,7 +189,7 @@ func (q findQuery) isName() bool { return q.mac == "" && plainName.MatchString(s
 // portCaveat names the machines whose sockets a search for a port leaves out.
 func (f *finder) portCaveat() string {
 	port := f.query.port
-	skippedHost := len(collect.DockerHosts(f.s)) > 0 && (!f.query.hasHost() || len(f.owners)+len(f.published) == 0)
+	skippedHost := len(inventory.DockerHosts(f.s)) > 0 && (!f.query.hasHost() || len(f.owners)+len(f.published) == 0)
 	where := show.Join(" and ", show.If(f.skippedVM, "VMs"), show.If(skippedHost, "Docker hosts"))
 	if port.Number == 0 || f.isVMID || where == "" {
 		return ""

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/inspect"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/parse/machine"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -20,7 +20,7 @@ type equipment struct {
 // readEquipment reads nothing for an address, a VMID or a port.
 func (f *finder) readEquipment() equipment {
 	text := string(f.query.text)
-	if f.query.address.IsValid() || f.query.mac != "" || collect.Digits(strings.TrimPrefix(text, ":")) {
+	if f.query.address.IsValid() || f.query.mac != "" || session.Digits(strings.TrimPrefix(text, ":")) {
 		return equipment{}
 	}
 	view := f.s.Isolated()
@@ -49,7 +49,7 @@ func (f *finder) searchEquipment(all equipment) {
 	}
 	for _, gap := range all.gaps {
 		if !gap.Cause.IsLimit() || len(f.out.Items) == 0 {
-			f.s.Tolerate(gap.Node, (*collect.Error)(&gap))
+			f.s.Tolerate(gap.Node, (*session.Error)(&gap))
 		}
 	}
 }

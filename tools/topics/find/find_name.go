@@ -3,7 +3,7 @@ package find
 import (
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/userinput"
 )
@@ -45,11 +45,11 @@ func (f *finder) addMachineNamed(name, short string) bool {
 }
 
 // guestNamed also accepts short, which is the name without its domain.
-func (f *finder) guestNamed(name, short string) *collect.Place {
-	if guest, err := f.inv.Find(collect.Text(name)); err == nil {
+func (f *finder) guestNamed(name, short string) *inventory.Place {
+	if guest, err := f.inv.Find(inventory.Text(name)); err == nil {
 		return guest
 	}
-	if guest, err := f.inv.Find(collect.Text(short)); err == nil && strings.EqualFold(guest.Name, short) {
+	if guest, err := f.inv.Find(inventory.Text(short)); err == nil && strings.EqualFold(guest.Name, short) {
 		return guest
 	}
 	return nil

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -14,8 +14,8 @@ import (
 )
 
 // readContainers also reads the ports that only sockets tell, if the text can be a port.
-func (f *finder) readContainers(places []*collect.DockerPlace) []*collect.DockerPlace {
-	places = collect.ReadContainers(f.s, places)
+func (f *finder) readContainers(places []*docker.DockerPlace) []*docker.DockerPlace {
+	places = docker.ReadContainers(f.s, places)
 	if f.query.port.Number != 0 {
 		places = survey.WithSharedPorts(f.s, survey.WithLANAddresses(f.s, places))
 	}

@@ -5,8 +5,9 @@ import (
 	"regexp"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/lookup"
 	"pvelens/tools/userinput"
@@ -32,7 +33,7 @@ func parseFindQuery(input string) (findQuery, error) {
 	input = strings.TrimSpace(input)
 	q := findQuery{text: text(input)}
 	if input == "" {
-		return q, collect.Errorf(show.InvalidArgument, "the search text is empty")
+		return q, session.Errorf(show.InvalidArgument, "the search text is empty")
 	}
 	if guest, err := userinput.Guest(input); err == nil {
 		q.guest = guest
@@ -46,14 +47,14 @@ func parseFindQuery(input string) (findQuery, error) {
 	if port, err := userinput.Port(input); err == nil {
 		q.port = port
 	} else if looksLikePort.MatchString(input) {
-		return q, collect.Errorf(show.InvalidArgument, "%v", err)
+		return q, session.Errorf(show.InvalidArgument, "%v", err)
 	} else if endpoint, err := userinput.Endpoint(input); err == nil {
 		q.port.Number = int(endpoint.Port())
 	}
 	return q, nil
 }
 
-func (q findQuery) isVMID(g *collect.Place) bool {
+func (q findQuery) isVMID(g *inventory.Place) bool {
 	typeFits := q.guest.Type == "" || string(q.guest.Type) == g.Type
 	clusterFits := q.guest.Cluster == "" || strings.EqualFold(q.guest.Cluster, g.In.Name)
 	return q.guest.VMID == g.VMID && typeFits && clusterFits

@@ -7,13 +7,16 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
@@ -21,8 +24,8 @@ import (
 
 // A finder collects the matches of one search.
 type finder struct {
-	s     *collect.Session
-	inv   *collect.Inventory
+	s     *session.Session
+	inv   *inventory.Inventory
 	query findQuery
 	out   *Finds
 
@@ -46,14 +49,14 @@ func (f *finder) add(match Find) {
 	f.out.Items = append(f.out.Items, match)
 }
 
-func (f *finder) addGuest(g *collect.Place, why string) {
+func (f *finder) addGuest(g *inventory.Place, why string) {
 	if len(f.out.Items) == 0 && g.Type == "lxc" && g.Status == model.Running {
 		f.out.enter = toolkit.JudgeOf(f.s).ContainerShell(g.Guest)
 	}
 	f.add(Find{What: fmt.Sprintf("guest %d", g.VMID), Name: g.Name, Where: g.Node, State: g.Status, Why: why, VMID: g.VMID, Type: g.Type})
 }
 
-func (f *finder) addNode(c *collect.Cluster, node, why string) {
+func (f *finder) addNode(c *inventory.Cluster, node, why string) {
 	match := Find{What: "node", Name: node, Where: f.inv.Label(c), Why: why}
 	if model.Offline(c.State, node) {
 		match.State = "off"
@@ -61,7 +64,7 @@ func (f *finder) addNode(c *collect.Cluster, node, why string) {
 	f.add(match)
 }
 
-func (f *finder) nodeSubject(c *collect.Cluster, node string) string {
+func (f *finder) nodeSubject(c *inventory.Cluster, node string) string {
 	return model.Subject(f.inv.Label(c), "node", node)
 }
 
@@ -71,17 +74,17 @@ type nodeNetwork struct {
 	neighbours []parse.Neighbour
 }
 
-func (f *finder) readNetwork(c *collect.Cluster, node string) (n nodeNetwork) {
+func (f *finder) readNetwork(c *inventory.Cluster, node string) (n nodeNetwork) {
 	if !f.query.address.IsValid() && f.query.mac == "" {
 		return n
 	}
-	entry, _ := collect.EntryOf(f.s, c, node)
+	entry, _ := inventory.EntryOf(f.s, c, node)
 	if entry == nil {
 		return n
 	}
-	collect.Together(
-		func() { n.links = collect.Tell(f.s, entry, "addresses", parse.Links).Value },
-		func() { n.neighbours = collect.Tell(f.s, entry, "neighbours", parse.Neighbours).Value },
+	concurrent.Together(
+		func() { n.links = session.Tell(f.s, entry, "addresses", parse.Links).Value },
+		func() { n.neighbours = session.Tell(f.s, entry, "neighbours", parse.Neighbours).Value },
 	)
 	n.neighbours = show.Only(n.neighbours, func(x parse.Neighbour) bool {
 		return x.MAC != "" && (f.query.isAddress(x.Addr) || f.query.isMAC(x.MAC))
@@ -89,8 +92,8 @@ func (f *finder) readNetwork(c *collect.Cluster, node string) (n nodeNetwork) {
 	return n
 }
 
-func (f *finder) searchCluster(c *collect.Cluster) {
-	networks := collect.By(c.Nodes(), func(node string) nodeNetwork { return f.readNetwork(c, node) })
+func (f *finder) searchCluster(c *inventory.Cluster) {
+	networks := concurrent.By(c.Nodes(), func(node string) nodeNetwork { return f.readNetwork(c, node) })
 	var neighbours []parse.Neighbour
 	for _, node := range c.Nodes() {
 		neighbours = append(neighbours, networks[node].neighbours...)
@@ -133,7 +136,7 @@ func (q findQuery) isServer(server string) bool {
 	return strings.EqualFold(string(q.text), server)
 }
 
-func (f *finder) searchGuest(g *collect.Place, neighbours []parse.Neighbour) {
+func (f *finder) searchGuest(g *inventory.Place, neighbours []parse.Neighbour) {
 	q := f.query
 	var nics []parse.GuestNIC
 	if g.Config != nil {
@@ -164,7 +167,7 @@ func (f *finder) searchGuest(g *collect.Place, neighbours []parse.Neighbour) {
 // or else its reservation. Listing the containers has already searched the VMs.
 func (f *finder) searchKnownAddresses(runtimes []model.RuntimeAnswer) {
 	quiet, known, guests := f.s.Isolated(), guestaddresses.Open(f.s, f.inv), guestaddresses.Guests(f.inv)
-	collect.Together(func() { known.ReadFromNodes(guests) }, func() { known.ReadDHCP(guestaddresses.RunningLXC(f.inv)) })
+	concurrent.Together(func() { known.ReadFromNodes(guests) }, func() { known.ReadDHCP(guestaddresses.RunningLXC(f.inv)) })
 	guestaddresses.Remember(f.s, f.inv, survey.All(quiet, f.inv, runtimes), runtimes)
 	var reservations []Find
 	for _, g := range guests {
@@ -186,7 +189,7 @@ func (f *finder) searchKnownAddresses(runtimes []model.RuntimeAnswer) {
 	}
 }
 
-func (f *finder) searchNode(c *collect.Cluster, node string, links []parse.Link) {
+func (f *finder) searchNode(c *inventory.Cluster, node string, links []parse.Link) {
 	q := f.query
 	member := c.State.Members.Find(node)
 	hasAddress := member != nil && member.IP == q.address.String()
@@ -264,7 +267,7 @@ func (f *finder) dropDeviceOf(c model.Container) {
 
 // isDockerHostAddress reports whether pvelens reaches a Docker host at the queried address.
 func (f *finder) isDockerHostAddress(name string) bool {
-	entry := collect.FindDestination(f.s, "", name)
+	entry := inventory.FindDestination(f.s, "", name)
 	if entry == nil {
 		return false
 	}
@@ -274,12 +277,12 @@ func (f *finder) isDockerHostAddress(name string) bool {
 
 func (f *finder) searchListeners() {
 	for _, c := range f.inv.Clusters {
-		sockets := collect.By(c.Nodes(), func(node string) map[int][]parse.Listener {
-			entry, _ := collect.EntryOf(f.s, c, node)
+		sockets := concurrent.By(c.Nodes(), func(node string) map[int][]parse.Listener {
+			entry, _ := inventory.EntryOf(f.s, c, node)
 			if entry == nil {
 				return nil
 			}
-			byVMID, err := collect.ReadListeners(f.s, entry)
+			byVMID, err := lxc.ReadListeners(f.s, entry)
 			f.s.Miss(node, err)
 			return byVMID
 		})
@@ -302,7 +305,7 @@ func (f *finder) searchListeners() {
 			f.closed[g.Subject()] = read && why == ""
 		}
 		for _, node := range c.Nodes() {
-			listeners, read := sockets[node][collect.NodeNamespace]
+			listeners, read := sockets[node][session.NodeNamespace]
 			if !read {
 				f.out.NotSearched = append(f.out.NotSearched, "ports on "+node)
 			}

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -19,31 +21,31 @@ type Referent struct {
 	// IsGuess is set if the name only resembles it.
 	IsGuess bool
 	// Absence says what has become of it, if it is only remembered.
-	Absence *collect.Error
+	Absence *session.Error
 }
 
 // Recall says what has become of a stack, container or guest that an earlier call saw, or returns nil. Unlike
 // [Resolve], it searches no services.
-func Recall(ctx context.Context, env *collect.Env, profile, name string) *collect.Error {
+func Recall(ctx context.Context, env *session.Env, profile, name string) *session.Error {
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err != nil {
 		return nil
 	}
 	defer s.Close()
-	s.Tool = FindTool.Name                                    // for the audit log
-	_, _ = collect.ReadInventoryIfAny(s, collect.NeedConfigs) // without one, it still knows the Docker hosts
+	s.Tool = FindTool.Name                                      // for the audit log
+	_, _ = collect.ReadInventoryIfAny(s, inventory.NeedConfigs) // without one, it still knows the Docker hosts
 	return locate.Recall(s, show.Sought{Name: name})
 }
 
 // Resolve returns what a name stands for, followed by its guest or host and its node, if it has them.
-func Resolve(ctx context.Context, env *collect.Env, profile, name string) ([]Referent, error) {
+func Resolve(ctx context.Context, env *session.Env, profile, name string) ([]Referent, error) {
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	s.Tool = FindTool.Name // for the audit log
-	_, match, err := lookup.FindNamed(s, collect.Text(name))
+	_, match, err := lookup.FindNamed(s, inventory.Text(name))
 	if err != nil {
 		return nil, locate.Explain(s, err)
 	}

@@ -2,11 +2,13 @@ package guests
 
 import (
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/pvesettings"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/settings"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -23,10 +25,10 @@ var GetGuestConfigTool = toolkit.Define("get_guest_config", "Show a guest's conf
 		"settings has every key; withheld names notes and secrets. "+
 		"For current usage, use get_guest_status; for all guests, get_settings.",
 	toolkit.Policy[getGuestConfigIn, *judge.GuestConfig]{MaxBytes: toolkit.MaxList},
-	func(s *collect.Session, in getGuestConfigIn) (*judge.GuestConfig, error) {
-		need := collect.NeedPools
-		if !collect.Digits(string(in.Guest)) {
-			need |= collect.NeedConfigs // the name may stand nowhere else
+	func(s *session.Session, in getGuestConfigIn) (*judge.GuestConfig, error) {
+		need := inventory.NeedPools
+		if !session.Digits(string(in.Guest)) {
+			need |= inventory.NeedConfigs // the name may stand nowhere else
 		}
 		inv, err := collect.ReadInventory(s, need)
 		if err != nil {
@@ -36,7 +38,7 @@ var GetGuestConfigTool = toolkit.Define("get_guest_config", "Show a guest's conf
 		if err != nil {
 			return nil, err
 		}
-		collect.MissOfflineNodes(s, p.In, p.Node)
+		inventory.MissOfflineNodes(s, p.In, p.Node)
 		cfg, whole, err := pvesettings.Guest(s, p)
 		if err != nil {
 			return nil, err

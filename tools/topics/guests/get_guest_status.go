@@ -2,7 +2,9 @@ package guests
 
 import (
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/guestlook"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
 )
@@ -18,10 +20,10 @@ var GetGuestStatusTool = toolkit.Define("get_guest_status", "Show a guest's stat
 		"A VM's disk usage requires its guest agent. "+
 		"To diagnose a problem, use guest_health_summary.",
 	toolkit.Policy[getGuestStatusIn, *judge.GuestStatus]{MaxBytes: toolkit.MaxConcise},
-	func(s *collect.Session, in getGuestStatusIn) (*judge.GuestStatus, error) {
+	func(s *session.Session, in getGuestStatusIn) (*judge.GuestStatus, error) {
 		_, p, err := collect.ReadGuest(s, in.Guest)
 		if err != nil {
 			return nil, err
 		}
-		return judge.BuildGuestStatus(collect.ReadGuestLook(s, p, p.Lock != "")), nil
+		return judge.BuildGuestStatus(guestlook.Read(s, p, p.Lock != "")), nil
 	})

@@ -10,10 +10,13 @@ import (
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/workloads"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -97,7 +100,7 @@ var GuestsTool = toolkit.Define("guests", "List guests with their state, usage a
 	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
 		"Given one guest, it describes it as `pvelens show` does.",
 	toolkit.Policy[guestListIn, *Guests]{ForPeople: true, Columns: column.Describe(guestColumns, "guest")},
-	func(s *collect.Session, in guestListIn) (*Guests, error) {
+	func(s *session.Session, in guestListIn) (*Guests, error) {
 		out, err := peoplesGuests(s, in.View(), guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State, true)
 		if err == nil {
 			out.by = in.By
@@ -113,7 +116,7 @@ var TopTool = toolkit.Define("top", "Show the busiest guests",
 	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier. "+
 		"Given a guest or Docker host, it shows the CPU, memory and limits of each container and service there.",
 	toolkit.Policy[topIn, *Guests]{ForPeople: true},
-	func(s *collect.Session, in topIn) (*Guests, error) {
+	func(s *session.Session, in topIn) (*Guests, error) {
 		if in.By == "node" {
 			in.By = "cpu"
 		}
@@ -142,7 +145,7 @@ var TopTool = toolkit.Define("top", "Show the busiest guests",
 // A comparison says which guests a ranking leaves out.
 type comparison struct{ isFiltered, isPartial bool }
 
-func (in guestsIn) comparison(s *collect.Session) comparison {
+func (in guestsIn) comparison(s *session.Session) comparison {
 	return comparison{isFiltered: in.Text != "" || in.Node != "", isPartial: !s.IsComplete()}
 }
 
@@ -170,13 +173,13 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 	return compared.sentence(ranked[0], most[by])
 }
 
-func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state string, asksVMs bool) (*Guests, error) {
-	need := collect.NeedConfigs | collect.NeedLive
+func peoplesGuests(s *session.Session, view *column.View, in guestsIn, state string, asksVMs bool) (*Guests, error) {
+	need := inventory.NeedConfigs | inventory.NeedLive
 	if view.Names("pool") {
-		need |= collect.NeedPools
+		need |= inventory.NeedPools
 	}
 	if view.Needs("autostart") {
-		need |= collect.NeedHA
+		need |= inventory.NeedHA
 	}
 	inv, err := collect.ReadInventory(s, need)
 	if err != nil {
@@ -187,7 +190,7 @@ func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state str
 	if err != nil {
 		return nil, err
 	}
-	places = show.Only(places, func(p *collect.Place) bool { return state == "" || p.Status == state })
+	places = show.Only(places, func(p *inventory.Place) bool { return state == "" || p.Status == state })
 	known := guestaddresses.Open(s, inv)
 	known.ReadFromNodes(places)
 	listed := places
@@ -218,7 +221,7 @@ func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state str
 
 // askForAddresses asks the VMs whose addresses are unknown, as far as a view has a use for them. It returns the
 // guests that may pass the view's filters.
-func askForAddresses(s *collect.Session, view *column.View, known guestaddresses.Directory, places []*collect.Place) []*collect.Place {
+func askForAddresses(s *session.Session, view *column.View, known guestaddresses.Directory, places []*inventory.Place) []*inventory.Place {
 	if view.HasColumns() && !view.Needs("address") {
 		return places
 	}
@@ -230,15 +233,15 @@ func askForAddresses(s *collect.Session, view *column.View, known guestaddresses
 }
 
 // guestRows makes a row of each guest. by is their order.
-func guestRows(s *collect.Session, view *column.View, known guestaddresses.Directory, places []*collect.Place, by string) []GuestInUse {
+func guestRows(s *session.Session, view *column.View, known guestaddresses.Directory, places []*inventory.Place, by string) []GuestInUse {
 	j := toolkit.JudgeOf(s)
-	return collect.Each(places, func(g *collect.Place) GuestInUse {
+	return concurrent.Each(places, func(g *inventory.Place) GuestInUse {
 		listed := known.Listed(g)
 		row := GuestInUse{
 			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status, StateAgeS: g.StatusAgeS,
 			Addresses: listed.Addresses, AddressAgeS: listed.AgeS,
 			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
-			guest: g.Guest, config: g.Config, hasPools: g.In.Has(collect.NeedPools), showsCores: by == "cpu",
+			guest: g.Guest, config: g.Config, hasPools: g.In.Has(inventory.NeedPools), showsCores: by == "cpu",
 		}
 		row.guest.GuestSetup = model.SetupOf(g.Config)
 		row.guest.GuestOptions = optionsOf(g)
@@ -254,17 +257,17 @@ func guestRows(s *collect.Session, view *column.View, known guestaddresses.Direc
 }
 
 // placesOf returns those of some guests that have a row.
-func placesOf(rows []GuestInUse, all []*collect.Place) []*collect.Place {
+func placesOf(rows []GuestInUse, all []*inventory.Place) []*inventory.Place {
 	bySubject := model.Index(rows, func(g *GuestInUse) string { return g.guest.Subject() })
-	return show.Only(all, func(p *collect.Place) bool { return bySubject[p.Subject()] != nil })
+	return show.Only(all, func(p *inventory.Place) bool { return bySubject[p.Subject()] != nil })
 }
 
 // namedGuest returns the subject of the match that a text names exactly, or of the only one.
-func namedGuest(inv *collect.Inventory, matches []*collect.Place, text string) string {
+func namedGuest(inv *inventory.Inventory, matches []*inventory.Place, text string) string {
 	if _, err := inv.Node(text); err == nil || text == "" {
 		return ""
 	}
-	exact, _ := inv.Find(collect.Text(text))
+	exact, _ := inv.Find(inventory.Text(text))
 	for _, p := range matches {
 		if len(matches) == 1 || exact != nil && exact.Subject() == p.Subject() {
 			return p.Subject()
@@ -275,15 +278,15 @@ func namedGuest(inv *collect.Inventory, matches []*collect.Place, text string) s
 
 // matchingGuests applies the node and text filters. Only an offline node that the filters
 // select makes the result incomplete.
-func matchingGuests(s *collect.Session, inv *collect.Inventory, in guestsIn) ([]*collect.Place, error) {
+func matchingGuests(s *session.Session, inv *inventory.Inventory, in guestsIn) ([]*inventory.Place, error) {
 	at, clusters, err := inv.Narrow(in.Node)
 	if err != nil {
 		return nil, err
 	}
 	// The text may name a node or a guest exactly; otherwise it is part of a name.
 	node, _ := inv.Node(in.Text)
-	guest, _ := inv.Find(collect.Text(in.Text))
-	var places []*collect.Place
+	guest, _ := inv.Find(inventory.Text(in.Text))
+	var places []*inventory.Place
 	var names []string
 	for _, c := range clusters {
 		selected := map[string]bool{}
@@ -300,25 +303,25 @@ func matchingGuests(s *collect.Session, inv *collect.Inventory, in guestsIn) ([]
 			}
 		}
 		if in.Text == "" {
-			collect.MissOfflineNodes(s, c, at.Node)
+			inventory.MissOfflineNodes(s, c, at.Node)
 			continue
 		}
 		for name := range selected {
-			collect.MissOfflineNodes(s, c, name)
+			inventory.MissOfflineNodes(s, c, name)
 		}
 	}
 	if len(places) == 0 && in.Text != "" && node == nil {
 		hint := cmp.Or(show.DidYouMean(in.Text, append(names, inv.Nodes()...)), toolkit.Suggestion(s, "find", "TEXT")+" also searches containers and addresses")
-		return nil, collect.Errorf(show.NotFound, "no guest or node matches %s", show.Quote(in.Text)).WithHint("%s", hint).
+		return nil, session.Errorf(show.NotFound, "no guest or node matches %s", show.Quote(in.Text)).WithHint("%s", hint).
 			Seeking(show.Sought{Kind: userinput.KindGuest, Name: in.Text})
 	}
 	return places, nil
 }
 
 // unknownAddressHint says how to get the addresses that no source has, or is empty.
-func unknownAddressHint(s *collect.Session, known guestaddresses.Directory, guests []*collect.Place) string {
+func unknownAddressHint(s *session.Session, known guestaddresses.Directory, guests []*inventory.Place) string {
 	var unasked, silent, agentless []string
-	for _, p := range show.Only(guests, func(p *collect.Place) bool { return known.Listed(p).IsUnknown }) {
+	for _, p := range show.Only(guests, func(p *inventory.Place) bool { return known.Listed(p).IsUnknown }) {
 		switch status, _ := p.Unreadable(); {
 		case p.Type == "qemu" && status == model.PlaceAgentOff:
 			agentless = append(agentless, show.ID(p.Name))

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -67,9 +68,9 @@ func (l *GuestList) everydayTable() show.Table {
 }
 
 // selectRows applies the view of lxc or vms, and keeps the rows for their screen.
-func (l *GuestList) selectRows(s *collect.Session, view *column.View, rows []model.Guest, bySubject map[string]*collect.Place) []model.Guest {
-	known := guestaddresses.Open(s, collect.LastInventory(s))
-	places := show.Each(rows, func(g model.Guest) *collect.Place { return bySubject[g.Subject()] })
+func (l *GuestList) selectRows(s *session.Session, view *column.View, rows []model.Guest, bySubject map[string]*inventory.Place) []model.Guest {
+	known := guestaddresses.Open(s, inventory.Last(s))
+	places := show.Each(rows, func(g model.Guest) *inventory.Place { return bySubject[g.Subject()] })
 	if view.Needs("address") || !view.HasColumns() { // the usual JSON has addresses too
 		known.ReadFromNodes(places)
 		places = askForAddresses(s, view, known, places)
@@ -130,19 +131,19 @@ func (in listGuestsIn) chooses(g model.Guest) bool {
 
 // checkNames rejects a pool or tag that does not exist, so that a typo does not look like
 // an empty result.
-func (in listGuestsIn) checkNames(inv *collect.Inventory) error {
+func (in listGuestsIn) checkNames(inv *inventory.Inventory) error {
 	pools, tags := poolsAndTags(inv)
 	return cmp.Or(lookup.RequireName("pool", in.Pool, pools), lookup.RequireName("tag", in.Tag, tags))
 }
 
 // noteNames lets a pool or tag that is called none or unknown win over those keywords.
-func noteNames(view *column.View, inv *collect.Inventory) {
+func noteNames(view *column.View, inv *inventory.Inventory) {
 	pools, tags := poolsAndTags(inv)
 	view.Exist("pool", pools)
 	view.Exist("tags", tags)
 }
 
-func poolsAndTags(inv *collect.Inventory) (pools, tags []string) {
+func poolsAndTags(inv *inventory.Inventory) (pools, tags []string) {
 	for _, c := range inv.Clusters {
 		for _, pool := range c.Pools {
 			pools = append(pools, pool.Name)
@@ -159,7 +160,7 @@ var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, autostart, dhcp, agent, vlan, bridge, mac, storage and DHCP addresses. For Docker containers, use list_guest_containers.",
 	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(guestColumns, "guest")},
-	toolkit.With(toolkit.Inventory(collect.NeedConfigs|collect.NeedPools|collect.NeedHA|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in listGuestsIn) (*GuestList, error) {
+	toolkit.With(toolkit.Inventory(inventory.NeedConfigs|inventory.NeedPools|inventory.NeedHA|inventory.NeedLive), func(s *session.Session, inv *inventory.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
 			return nil, err
@@ -171,9 +172,9 @@ var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 			}
 		}
 		var rows []model.Guest
-		places := map[string]*collect.Place{}
+		places := map[string]*inventory.Place{}
 		for _, c := range clusters {
-			collect.MissOfflineNodes(s, c, at.Node)
+			inventory.MissOfflineNodes(s, c, at.Node)
 			rows = append(rows, show.Only(model.Guests(c.View(inv), !toolkit.InBrief(s) || in.By != ""), in.chooses)...)
 			for _, p := range inv.Places(c) {
 				places[p.Subject()] = p

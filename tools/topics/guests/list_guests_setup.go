@@ -4,19 +4,20 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
 
 // addSetup gives the rows their addresses, OS, privilege and devices. Observed addresses cost
 // a round trip to each node, so they are read only on request.
-func (l *GuestList) addSetup(s *collect.Session, places map[string]*collect.Place) {
+func (l *GuestList) addSetup(s *session.Session, places map[string]*inventory.Place) {
 	observe := s.Detailed || slices.Contains(s.Fields, "addresses")
-	guests := show.Each(l.Items, func(g model.Guest) *collect.Place { return places[g.Subject()] })
-	known := guestaddresses.Open(s, collect.LastInventory(s))
+	guests := show.Each(l.Items, func(g model.Guest) *inventory.Place { return places[g.Subject()] })
+	known := guestaddresses.Open(s, inventory.Last(s))
 	if observe {
 		known.ReadFromNodes(guests)
 		known.AskUnknownVMs(guests)
@@ -53,7 +54,7 @@ func (l *GuestList) addSetup(s *collect.Session, places map[string]*collect.Plac
 
 // rankGuests orders the rows by what they take of their nodes now, as top does, and names the
 // busiest.
-func rankGuests(rows []model.Guest, places map[string]*collect.Place, by string, compared comparison) (sentence string) {
+func rankGuests(rows []model.Guest, places map[string]*inventory.Place, by string, compared comparison) (sentence string) {
 	for i, g := range rows {
 		if g.Status == model.Running {
 			rows[i].WaitsRatio = longestWait(places[g.Subject()].In.State.RRD.Guests[g.VMID])

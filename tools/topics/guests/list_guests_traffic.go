@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
 )
@@ -12,7 +12,7 @@ import (
 const byTraffic = "traffic"
 
 // addTraffic gives the running guests their network counters.
-func addTraffic(rows []model.Guest, places map[string]*collect.Place) {
+func addTraffic(rows []model.Guest, places map[string]*inventory.Place) {
 	for i, g := range rows {
 		if g.Status == model.Running {
 			sample := places[g.Subject()].In.State.RRD.Guests[g.VMID]

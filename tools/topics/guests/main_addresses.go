@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -49,7 +50,7 @@ func (m *MainAddresses) NodesFor(listed []model.Guest) []NodeAddress {
 var hostName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9.-]*$`)
 
 // addressOfNode prefers the way by which pvelens reaches a node, since a standalone one tells no address.
-func addressOfNode(c *collect.Cluster, node model.Node) NodeAddress {
+func addressOfNode(c *inventory.Cluster, node model.Node) NodeAddress {
 	found := NodeAddress{Name: node.Node, Cluster: node.Cluster}
 	if entry, err := c.At(node.Node); err == nil && entry.Host.Load() != nil {
 		target := entry.Host.Load().Target
@@ -80,7 +81,7 @@ func (*MainAddresses) Tables() []show.Table { return nil }
 // MainAddressesTool supplies the Ansible inventory.
 var MainAddressesTool = toolkit.Define("guests", "Find the main address of each guest", "Asks the guests whose nodes cannot confirm their addresses.",
 	toolkit.Policy[toolkit.Common, *MainAddresses]{ForPeople: true},
-	toolkit.With(toolkit.Inventory(collect.NeedConfigs|collect.NeedPools|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, _ toolkit.Common) (*MainAddresses, error) {
+	toolkit.With(toolkit.Inventory(inventory.NeedConfigs|inventory.NeedPools|inventory.NeedLive), func(s *session.Session, inv *inventory.Inventory, _ toolkit.Common) (*MainAddresses, error) {
 		known, guests := guestaddresses.Open(s, inv), guestaddresses.Guests(inv)
 		known.ConfirmMain(guests)
 		known.Save()

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 // optionsOf has the storages of detached volumes and of images in drives too. Agent does not tell whether one is installed.
-func optionsOf(p *collect.Place) model.GuestOptions {
+func optionsOf(p *inventory.Place) model.GuestOptions {
 	if p.Config == nil {
 		return model.GuestOptions{}
 	}
@@ -42,9 +42,9 @@ func distinctWords[T any](all []T, wordOf func(T) string) []string {
 }
 
 // startsByItself is the setting onboot, unless HA manages the guest. Proxmox then ignores that setting.
-func startsByItself(p *collect.Place) *bool {
+func startsByItself(p *inventory.Place) *bool {
 	switch {
-	case !p.In.Has(collect.NeedHA):
+	case !p.In.Has(inventory.NeedHA):
 		return nil
 	case p.HAState == "", p.HAState == "ignored":
 		return new(p.Config.Current.OnBoot)

@@ -5,8 +5,11 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/usagehistory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -32,15 +35,15 @@ type BusyGuest struct {
 
 // topSince answers top --since. The Items of the result hold averages over the period. It
 // includes guests that have stopped since.
-func topSince(s *collect.Session, in guestsIn, since, until string) (*Guests, *BusyGuests, error) {
+func topSince(s *session.Session, in guestsIn, since, until string) (*Guests, *BusyGuests, error) {
 	if since == "" {
-		return nil, nil, collect.Errorf(show.InvalidArgument, "%s needs %s", toolkit.ArgumentName(s.Env, "until"), toolkit.ArgumentName(s.Env, "since"))
+		return nil, nil, session.Errorf(show.InvalidArgument, "%s needs %s", toolkit.ArgumentName(s.Env, "until"), toolkit.ArgumentName(s.Env, "since"))
 	}
 	period, err := usagePeriod(s, since, until)
 	if err != nil {
 		return nil, nil, err
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedConfigs)
+	inv, err := collect.ReadInventory(s, inventory.NeedConfigs)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -49,7 +52,7 @@ func topSince(s *collect.Session, in guestsIn, since, until string) (*Guests, *B
 		return nil, nil, err
 	}
 	busy := &BusyGuests{FromAt: show.At(period.From), ToAt: show.At(period.To), Guests: []BusyGuest{}}
-	loads := collect.ReadGuestLoads(s, places, period)
+	loads := usagehistory.ReadGuestLoads(s, places, period)
 	compared := in.comparison(s)
 	for i, load := range loads {
 		if g, ok := busyGuest(places[i], load, in.By); ok {
@@ -73,7 +76,7 @@ func topSince(s *collect.Session, in guestsIn, since, until string) (*Guests, *B
 }
 
 // rankedUsage answers usage_history with the ranking of top --since.
-func rankedUsage(s *collect.Session, in usageHistoryIn) (*UsageHistory, error) {
+func rankedUsage(s *session.Session, in usageHistoryIn) (*UsageHistory, error) {
 	top, busy, err := topSince(s, guestsIn{Text: string(in.Subject), By: in.By}, in.Since, in.Until)
 	if err != nil {
 		return nil, err
@@ -96,7 +99,7 @@ func rankedUsage(s *collect.Session, in usageHistoryIn) (*UsageHistory, error) {
 }
 
 // busyGuest returns false if the guest has no data for the metric.
-func busyGuest(g *collect.Place, load *model.GuestLoad, by string) (BusyGuest, bool) {
+func busyGuest(g *inventory.Place, load *model.GuestLoad, by string) (BusyGuest, bool) {
 	if load == nil {
 		return BusyGuest{}, false
 	}

@@ -4,9 +4,13 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/usagehistory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/storage"
@@ -38,10 +42,10 @@ type UsageHistory struct {
 type usageHistoryIn struct {
 	toolkit.Common
 	toolkit.Paged
-	Subject collect.Text `json:"subject,omitempty" help:"a guest, node or storage; omit for an overview" pos:"true"`
-	Since   string       `json:"since,omitempty" help:"start of the period, such as 24h or yesterday" default:"7d"`
-	Until   string       `json:"until,omitempty" help:"end of the period; default now, so set it too for last night"`
-	By      string       `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
+	Subject inventory.Text `json:"subject,omitempty" help:"a guest, node or storage; omit for an overview" pos:"true"`
+	Since   string         `json:"since,omitempty" help:"start of the period, such as 24h or yesterday" default:"7d"`
+	Until   string         `json:"until,omitempty" help:"end of the period; default now, so set it too for last night"`
+	By      string         `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
 }
 
 // UsageHistoryTool is the tool usage_history.
@@ -49,7 +53,7 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period, or with by, the busiest guests. "+
 		"For a storage it also says when it will be full and what uses the space. For current usage, use list_guests or list_storage.",
 	toolkit.Policy[usageHistoryIn, *UsageHistory]{MaxBytes: toolkit.MaxList},
-	func(s *collect.Session, in usageHistoryIn) (*UsageHistory, error) {
+	func(s *session.Session, in usageHistoryIn) (*UsageHistory, error) {
 		if in.By != "" {
 			return rankedUsage(s, in)
 		}
@@ -57,7 +61,7 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 		if err != nil {
 			return nil, err
 		}
-		inv, err := collect.ReadInventory(s, collect.NeedConfigs|collect.NeedCluster)
+		inv, err := collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedCluster)
 		var subject usageSubject
 		if err == nil {
 			subject, err = resolveUsageSubject(inv, string(in.Subject))
@@ -71,11 +75,11 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 		case subject.guest != nil:
 			g := subject.guest
 			out.Guest = show.Guest(g.Type, g.VMID, g.Name)
-			period.NotBefore = collect.ReadCreationTime(s, g)
+			period.NotBefore = usagehistory.ReadCreationTime(s, g)
 			if period.NotBefore > period.From {
 				out.CreatedAt = show.At(period.NotBefore)
 			}
-			err = collect.ReadGuestHistory(s, g, func(h parse.RRDHistory) {
+			err = usagehistory.ReadGuest(s, g, func(h parse.RRDHistory) {
 				part := usagePartOf(g.Subject(), h, model.GuestMetrics, period)
 				if model.HidesDiskTraffic(g.Config) {
 					part.rows = slices.DeleteFunc(part.rows, func(m model.MetricUsage) bool {
@@ -100,19 +104,19 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 	})
 
 // usagePeriod parses the arguments since and until.
-func usagePeriod(s *collect.Session, since, until string) (model.Period, error) {
+func usagePeriod(s *session.Session, since, until string) (model.Period, error) {
 	now := s.Judged.Local()
 	to, err := userinput.PeriodEnd(until, since, now)
 	if err != nil {
-		return model.Period{}, collect.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "until"), err)
+		return model.Period{}, session.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "until"), err)
 	}
 	from, err := userinput.PeriodStart(since, to, now)
 	if err != nil {
-		return model.Period{}, collect.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
+		return model.Period{}, session.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
 	}
 	period := model.Period{From: max(from.Unix(), 0), To: min(to.Unix(), now.Unix())}
 	if period.From >= period.To {
-		return period, collect.Errorf(show.InvalidArgument, "%s (%s) must be before the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(period.From), show.At(period.To))
+		return period, session.Errorf(show.InvalidArgument, "%s (%s) must be before the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(period.From), show.At(period.To))
 	}
 	return period, nil
 }
@@ -143,14 +147,14 @@ func (h *UsageHistory) fill(parts []usagePart) {
 	h.InShort = h.headline()
 }
 
-func usageOverview(s *collect.Session, inv *collect.Inventory, period model.Period) []usagePart {
-	sites, _ := collect.ChooseSites(s, inv, "") // only a node name can be wrong
+func usageOverview(s *session.Session, inv *inventory.Inventory, period model.Period) []usagePart {
+	sites, _ := inventory.ChooseSites(s, inv, "") // only a node name can be wrong
 	var storages []usagePart
 	var nodes [][]usagePart
-	collect.Together(
+	concurrent.Together(
 		func() { storages = storageUsage(s, inv, usageSubject{}, period) },
 		func() {
-			nodes = collect.Each(sites, func(at collect.Site) []usagePart {
+			nodes = concurrent.Each(sites, func(at inventory.Site) []usagePart {
 				parts, err := nodeUsage(s, inv, at, model.NodeOverviewMetrics, period)
 				s.Miss(at.Node, err)
 				return parts
@@ -160,14 +164,14 @@ func usageOverview(s *collect.Session, inv *collect.Inventory, period model.Peri
 	return append(storages, slices.Concat(nodes...)...)
 }
 
-func nodeUsage(s *collect.Session, inv *collect.Inventory, at collect.Site, metrics []model.Metric, period model.Period) (parts []usagePart, err error) {
+func nodeUsage(s *session.Session, inv *inventory.Inventory, at inventory.Site, metrics []model.Metric, period model.Period) (parts []usagePart, err error) {
 	subject := model.Subject(inv.Label(at.Cluster), "node", at.Node)
-	err = collect.ReadNodeHistory(s, at, func(h parse.RRDHistory) { parts = append(parts, usagePartOf(subject, h, metrics, period)) })
+	err = usagehistory.ReadNode(s, at, func(h parse.RRDHistory) { parts = append(parts, usagePartOf(subject, h, metrics, period)) })
 	return parts, err
 }
 
 // storageUsage returns the history of all storages, or of one with the users of its space.
-func storageUsage(s *collect.Session, inv *collect.Inventory, only usageSubject, period model.Period) (parts []usagePart) {
+func storageUsage(s *session.Session, inv *inventory.Inventory, only usageSubject, period model.Period) (parts []usagePart) {
 	for _, c := range inv.Clusters {
 		if c.Cluster == nil || only.site.Cluster != nil && only.site.Cluster != c {
 			continue
@@ -179,24 +183,24 @@ func storageUsage(s *collect.Session, inv *collect.Inventory, only usageSubject,
 		}
 		rows := judge.StorageRows(storage.ViewOf(s, inv, c, wanted, model.ComponentSpace), false, false)
 		rows = model.DistinctStorages(show.Only(rows, func(r model.Storage) bool { return matches(*r.Config) && wanted(r.Node) }))
-		byNode := collect.Each(c.Nodes(), func(node string) []usagePart {
+		byNode := concurrent.Each(c.Nodes(), func(node string) []usagePart {
 			own := show.Only(rows, func(r model.Storage) bool { return r.Node == node })
-			return storageUsageOn(s, inv, collect.Site{Cluster: c, Node: node}, own, only.storage != "", period)
+			return storageUsageOn(s, inv, inventory.Site{Cluster: c, Node: node}, own, only.storage != "", period)
 		})
 		parts = append(parts, slices.Concat(byNode...)...)
 	}
 	return parts
 }
 
-func storageUsageOn(s *collect.Session, inv *collect.Inventory, at collect.Site, rows []model.Storage, withSpace bool, period model.Period) (parts []usagePart) {
+func storageUsageOn(s *session.Session, inv *inventory.Inventory, at inventory.Site, rows []model.Storage, withSpace bool, period model.Period) (parts []usagePart) {
 	if len(rows) == 0 {
 		return nil
 	}
-	err := collect.ReadStorageHistories(s, at, func(histories map[string]parse.StorageHistory) {
+	err := usagehistory.ReadStorages(s, at, func(histories map[string]parse.StorageHistory) {
 		for _, r := range rows {
 			history := histories[r.Config.ID]
 			if history.Err != nil {
-				s.Miss(r.Node, collect.Wrapf(collect.Unread("storage-history", history.Err), "storage %s", show.ID(r.Storage)))
+				s.Miss(r.Node, session.Wrapf(session.Unread("storage-history", history.Err), "storage %s", show.ID(r.Storage)))
 				continue
 			}
 			part := usagePartOf(r.Subject(), history.Files, model.StorageMetrics, period)
@@ -205,9 +209,9 @@ func storageUsageOn(s *collect.Session, inv *collect.Inventory, at collect.Site,
 				part.finding = toolkit.JudgeOf(s).StorageFilling(r, forecast)
 			}
 			if withSpace {
-				users, err := collect.ReadSpaceUsers(s, at.Cluster, r)
+				users, err := usagehistory.ReadSpaceUsers(s, at.Cluster, r)
 				if err != nil {
-					s.Miss(r.Node, collect.Wrapf(err, "storage %s", show.ID(r.Storage)))
+					s.Miss(r.Node, session.Wrapf(err, "storage %s", show.ID(r.Storage)))
 				}
 				part.space = model.SumSpace(part.subject, users, model.Guests(at.Cluster.View(inv), false))
 			}

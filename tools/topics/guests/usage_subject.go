@@ -6,9 +6,10 @@ import (
 	"path"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -18,20 +19,20 @@ import (
 // A usageSubject is a guest, a node, or a storage with an optional node or cluster. The zero
 // value means the overview.
 type usageSubject struct {
-	guest   *collect.Place
-	site    collect.Site
+	guest   *inventory.Place
+	site    inventory.Site
 	storage string
 }
 
 // resolveUsageSubject accepts a name or any subject that findings print. A name that fits
 // several kinds, as a NAS guest and its storage often do, needs its prefix.
-func resolveUsageSubject(inv *collect.Inventory, arg string) (usageSubject, error) {
+func resolveUsageSubject(inv *inventory.Inventory, arg string) (usageSubject, error) {
 	if arg == "" {
 		return usageSubject{}, nil
 	}
 	var found []usageSubject
 	var choices []show.Choice
-	guest, guestErr := inv.Find(collect.Text(arg))
+	guest, guestErr := inv.Find(inventory.Text(arg))
 	if guestErr == nil {
 		found = append(found, usageSubject{guest: guest})
 		choices = append(choices, guest.Choice())
@@ -50,10 +51,10 @@ func resolveUsageSubject(inv *collect.Inventory, arg string) (usageSubject, erro
 		return found[0], nil
 	}
 	if len(found) > 1 {
-		return usageSubject{}, collect.Ambiguous(arg, choices...)
+		return usageSubject{}, inventory.Ambiguous(arg, choices...)
 	}
 	for _, err := range []error{storageErr, nodeErr, guestErr} {
-		if collect.AsError(err).Code != show.NotFound {
+		if session.AsError(err).Code != show.NotFound {
 			return usageSubject{}, err
 		}
 	}
@@ -65,21 +66,21 @@ func resolveUsageSubject(inv *collect.Inventory, arg string) (usageSubject, erro
 	}
 	slices.Sort(names)
 	hint := cmp.Or(show.DidYouMean(path.Base(arg), names), "omit the name for an overview of storages and nodes")
-	return usageSubject{}, collect.Errorf(show.NotFound, "no guest, node or storage is named %s", show.Quote(arg)).WithHint("%s", hint)
+	return usageSubject{}, session.Errorf(show.NotFound, "no guest, node or storage is named %s", show.Quote(arg)).WithHint("%s", hint)
 }
 
 // explainBackupServerUsage replaces the error for a subject that is a backup server.
-func explainBackupServerUsage(s *collect.Session, subject string, err error) error {
+func explainBackupServerUsage(s *session.Session, subject string, err error) error {
 	onlyServers := len(s.Nodes) == 0 && len(s.BackupServers) > 0
-	if !onlyServers && (lookup.BackupServerNamed(s, subject) == nil || collect.AsError(err).Code != show.NotFound) {
+	if !onlyServers && (lookup.BackupServerNamed(s, subject) == nil || session.AsError(err).Code != show.NotFound) {
 		return err
 	}
-	return collect.Errorf(collect.AsError(err).Code, "the usage history of a backup server is not read").
+	return session.Errorf(session.AsError(err).Code, "the usage history of a backup server is not read").
 		WithHint("for its current usage, use %s%s", toolkit.Suggestion(s, "backup-server-health"), show.If(!onlyServers, "; for a datastore's trend, give its Proxmox VE storage"))
 }
 
 // resolveUsageStorage refuses a storage that has no usage where it is asked for.
-func resolveUsageStorage(inv *collect.Inventory, arg string) (subject usageSubject, err error) {
+func resolveUsageStorage(inv *inventory.Inventory, arg string) (subject usageSubject, err error) {
 	if subject.storage, subject.site, err = inv.Storage(arg); err != nil {
 		return subject, err
 	}
@@ -91,5 +92,5 @@ func resolveUsageStorage(inv *collect.Inventory, arg string) (subject usageSubje
 			return subject, nil
 		}
 	}
-	return subject, collect.Errorf(show.InvalidArgument, "storage %s is disabled or restricted to other nodes", show.ID(subject.storage))
+	return subject, session.Errorf(show.InvalidArgument, "storage %s is disabled or restricted to other nodes", show.ID(subject.storage))
 }

@@ -6,11 +6,14 @@ import (
 
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/imagecheck"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
@@ -19,6 +22,7 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/addresses"
@@ -34,7 +38,7 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
 		"If several things have one name, the guest is meant; KIND/NAME, such as stack/immich, selects another kind.",
 	toolkit.Policy[lookup.NameIn, *described]{ForPeople: true},
-	func(s *collect.Session, in lookup.NameIn) (*described, error) {
+	func(s *session.Session, in lookup.NameIn) (*described, error) {
 		inv, match, err := lookup.FindExactly(s, in.Name)
 		if err != nil {
 			return nil, err
@@ -78,7 +82,7 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 	})
 
 // noteStoppedDocker makes the description of a machine incomplete if it lacks the containers.
-func (r *described) noteStoppedDocker(s *collect.Session, inv *collect.Inventory, hosts []services.Host, subject string) {
+func (r *described) noteStoppedDocker(s *session.Session, inv *inventory.Inventory, hosts []services.Host, subject string) {
 	own := show.Only(hosts, func(h services.Host) bool { return h.Subject == subject })
 	for _, problem := range endpoints.MissStoppedDockers(s, inv, own) {
 		r.Absence = problem.Message + "."
@@ -86,18 +90,18 @@ func (r *described) noteStoppedDocker(s *collect.Session, inv *collect.Inventory
 }
 
 // notListed is the error for something that is known, but of which nothing could be described.
-func notListed(s *collect.Session, match locate.Match) error {
+func notListed(s *session.Session, match locate.Match) error {
 	what := string(match.Kind) + " " + show.ID(match.Name)
 	m := match.Machine
 	if m == nil || len(match.Services) == 0 || match.Kind == userinput.KindSite {
-		return collect.Errorf(show.NotFound, "nothing could be read about %s", what).WithHint("try %s", toolkit.Suggestion(s, "why", match.Name))
+		return session.Errorf(show.NotFound, "nothing could be read about %s", what).WithHint("try %s", toolkit.Suggestion(s, "why", match.Name))
 	}
-	return collect.Errorf(show.NotFound, "%s was not found%s%s", what, m.AsPlace(), show.If(m.State == services.Stopped, ", which is stopped")).
+	return session.Errorf(show.NotFound, "%s was not found%s%s", what, m.AsPlace(), show.If(m.State == services.Stopped, ", which is stopped")).
 		WithHint("try %s", toolkit.Suggestion(s, "why", match.Selector()))
 }
 
-func imageVersions(s *collect.Session, inv *collect.Inventory, m *locate.Machine) map[string]string {
-	for _, p := range collect.AllDockerPlaces(s, inv) {
+func imageVersions(s *session.Session, inv *inventory.Inventory, m *locate.Machine) map[string]string {
+	for _, p := range docker.AllPlaces(s, inv) {
 		if p.Place.Subject("") == m.Subject {
 			return imagecheck.Versions(s, p)
 		}
@@ -106,7 +110,7 @@ func imageVersions(s *collect.Session, inv *collect.Inventory, m *locate.Machine
 }
 
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.
-func checkNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) *scan.Result {
+func checkNamed(s *session.Session, inv *inventory.Inventory, match locate.Match) *scan.Result {
 	if m := match.Machine; m != nil && match.Kind != userinput.KindStorage {
 		result := scan.Glance(s, toolkit.JudgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker})
 		if m.Guest != nil {
@@ -132,7 +136,7 @@ func checkNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 			}
 			nodes := show.Only(c.Nodes(), func(node string) bool { return model.OnNode(storage, node) })
 			result := scan.ExamineNodes(s, toolkit.JudgeOf(s), inv, c, nodes, codes...)
-			result.Clusters[i].Backups = toolkit.JudgeOf(s).Backups(collect.ReadBackups(s.Isolated(), inv, c, false))
+			result.Clusters[i].Backups = toolkit.JudgeOf(s).Backups(backupdata.Read(s.Isolated(), inv, c, false))
 			all.Clusters, all.Findings = append(all.Clusters, result.Clusters[i]), append(all.Findings, result.Findings...)
 			all.Guests, all.Record.Checks = result.Guests, append(all.Record.Checks, result.Record.Checks...)
 		}
@@ -141,7 +145,7 @@ func checkNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 }
 
 // probeNamed reads the machines on the way to a site, and probes it if the profile allows that.
-func probeNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) ([]services.Host, []uptime.Row) {
+func probeNamed(s *session.Session, inv *inventory.Inventory, match locate.Match) ([]services.Host, []uptime.Row) {
 	remembered, _ := baseline.Known(s)
 	source := why.NewTraceSource(s, inv, locate.Open(s, inv, remembered))
 	for _, hop := range match.Via {
@@ -150,7 +154,7 @@ func probeNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 	if match.Machine != nil {
 		source.Enter(match.Machine.Subject)
 	}
-	if !collect.AreProbesOn(s) {
+	if !probes.AreOn(s) {
 		return source.Directory.Hosts(), nil
 	}
 	choose := func(plan *sitecheck.Plan) []*uptime.Site {
@@ -165,7 +169,7 @@ func probeNamed(s *collect.Session, inv *collect.Inventory, match locate.Match) 
 }
 
 // withOutlines adds the machines that were not read, whose proxies keep their remembered routes.
-func withOutlines(s *collect.Session, inv *collect.Inventory, read []services.Host, match locate.Match) []services.Host {
+func withOutlines(s *session.Session, inv *inventory.Inventory, read []services.Host, match locate.Match) []services.Host {
 	hosts := survey.Hosts(s, inv)
 	for i := range hosts {
 		hosts[i].State = show.Either(hosts[i].State == services.Stopped, services.Stopped, services.Unknown)

@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/storage"
@@ -29,7 +29,7 @@ type described struct {
 	Absence string `json:"absence,omitempty"`
 }
 
-func (r *described) addLimits(s *collect.Session, result *scan.Result, match locate.Match) {
+func (r *described) addLimits(s *session.Session, result *scan.Result, match locate.Match) {
 	switch match.Kind {
 	case userinput.KindStorage:
 		r.Limits = []string{"its contents, and the disks or server behind it"}
@@ -50,7 +50,7 @@ func (r *described) addLimits(s *collect.Session, result *scan.Result, match loc
 	}
 }
 
-func (r *described) addCommands(s *collect.Session, match locate.Match) {
+func (r *described) addCommands(s *session.Session, match locate.Match) {
 	add := func(argv ...string) { r.Commands = append(r.Commands, toolkit.CommandLine(s, argv...)) }
 	name := match.Name
 	if match.Machine != nil && !slices.Contains([]userinput.Kind{userinput.KindSite, userinput.KindNode, userinput.KindStorage}, match.Kind) {

@@ -5,12 +5,13 @@ import (
 
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/endpoints"
@@ -18,7 +19,7 @@ import (
 
 type overviewIn struct {
 	toolkit.Common
-	Subject collect.Text `json:"subject,omitempty" help:"guest, node, storage, stack, service or site" pos:"true"`
+	Subject inventory.Text `json:"subject,omitempty" help:"guest, node, storage, stack, service or site" pos:"true"`
 }
 
 // OverviewTool is the tool overview.
@@ -26,7 +27,7 @@ var OverviewTool = toolkit.Define("overview", "Show the whole homelab, and what 
 	"Describes nodes, networks, storages, guests, backups, stacks, services, sites and their dependencies, and counts open problems. "+
 		"With a subject, shows what it needs and what stops without it.",
 	toolkit.Policy[overviewIn, *overview.Report]{MaxBytes: toolkit.MaxList, FirstToGo: "NotInspected:5 Storages:8 Dependencies:8"},
-	func(s *collect.Session, in overviewIn) (*overview.Report, error) {
+	func(s *session.Session, in overviewIn) (*overview.Report, error) {
 		defer overview.Expect(s)()
 		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
@@ -41,7 +42,7 @@ var OverviewTool = toolkit.Define("overview", "Show the whole homelab, and what 
 	})
 
 // scannedHosts is [endpoints.WithServiceDetails] without the commands that a scan does not send.
-func scannedHosts(s *collect.Session, result *scan.Result) []services.Host {
+func scannedHosts(s *session.Session, result *scan.Result) []services.Host {
 	quiet := s.ForCheck().Isolated() // the checks have reported what cannot be read
 	hosts := survey.WithInactive(quiet, result.Inv, result.Hosts)
 	for i, h := range result.Hosts {

@@ -3,15 +3,19 @@ package homelab
 import (
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/endpoints"
@@ -29,8 +33,8 @@ type reportIn struct{ toolkit.Common }
 // asked only for what the audit did not need: their routes, SDN and usage history.
 var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdown",
 	"Runs all checks and reports open problems, services with their links, stacks with their images and volumes, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
-	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true, EarlyReads: []*collect.EarlyRead{collect.EarlySearch}},
-	func(s *collect.Session, _ reportIn) (*judge.Report, error) {
+	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true, EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch}},
+	func(s *session.Session, _ reportIn) (*judge.Report, error) {
 		defer overview.Expect(s)()
 		l, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
@@ -59,13 +63,13 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		}
 		nodes.AddInventory(s, l, r)
 		for _, c := range l.Clusters {
-			view := nodes.EvacViewOf(s, l.Inv, collect.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
+			view := nodes.EvacViewOf(s, l.Inv, inventory.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
 			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, toolkit.JudgeOf(s).PlanEvacuation(view).NMinus1...)...)
 		}
 		switch {
 		case len(s.Nodes) == 0: // only nodes know the addresses in use
 		case len(s.Profile.PermittedNetworks) == 0:
-			s.Note("", collect.Errorf(show.Config, "IP addresses are not listed because profile %s has no permitted_networks", s.Profile.Name).WithHint("pvelens list-addresses suggests some"))
+			s.Note("", session.Errorf(show.Config, "IP addresses are not listed because profile %s has no permitted_networks", s.Profile.Name).WithHint("pvelens list-addresses suggests some"))
 		default:
 			b := addressbook.FromInventory(s, l.Inv, nil)
 			b.TakeContainers(l.Places)
@@ -87,13 +91,13 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 	})
 
 // addNetwork lists the nodes whose interfaces could be read.
-func addNetwork(s *collect.Session, result *scan.Result, r *judge.Report) {
+func addNetwork(s *session.Session, result *scan.Result, r *judge.Report) {
 	network := inspect.Read(s.ForCheck(), result.Inv, inspect.Nodes(result.Inv), facts.NetworkTopic)
 	network.HidePlumbing()
 	r.NodeNetworks = show.Only(network.Machines, func(m facts.Machine) bool { return len(m.Interfaces) > 0 })
 }
 
-func addServices(s *collect.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
+func addServices(s *session.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
 	r.Addresses = map[string]string{}
 	for _, h := range hosts {
@@ -129,14 +133,14 @@ func temperaturesOf(c *scan.Cluster) []judge.Temperature {
 	return readings
 }
 
-func addBackupServers(s *collect.Session, result *scan.Result, r *judge.Report) {
+func addBackupServers(s *session.Session, result *scan.Result, r *judge.Report) {
 	r.BackupServers = result.BackupServers()
 	quiet, hosts := s.Isolated(), lookup.HostChoice{Inv: result.Inv, Servers: s.BackupServers} // the scan has recorded the gaps
-	for _, facts := range lookup.FromBackupServers(quiet, hosts, collect.ReadBackupServerUpdates) {
+	for _, facts := range lookup.FromBackupServers(quiet, hosts, nodestatus.ReadBackupServerUpdates) {
 		row, _ := toolkit.JudgeOf(s).NodeUpdatesOf(facts)
 		r.Updates = append(r.Updates, row)
 	}
-	for _, disks := range lookup.FromBackupServers(quiet, hosts, func(s *collect.Session, e *collect.Entry) []judge.StorageComponent {
+	for _, disks := range lookup.FromBackupServers(quiet, hosts, func(s *session.Session, e *session.Entry) []judge.StorageComponent {
 		return storage.BackupServerComponents(s, e, model.ComponentDisk)
 	}) {
 		r.Disks = append(r.Disks, show.Only(disks, func(disk judge.StorageComponent) bool { return disk.Name != "all" })...)

@@ -3,18 +3,20 @@ package homelab
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // addStacks lists the stacks in the order of `pvelens stacks`.
-func addStacks(s *collect.Session, places []*collect.DockerPlace, report *judge.Report) {
-	runtimes := stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), collect.WaitBriefly)
+func addStacks(s *session.Session, places []*docker.DockerPlace, report *judge.Report) {
+	runtimes := stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), composefiles.WaitBriefly)
 	var stacks []judge.ReportStack
 	for _, r := range runtimes {
 		for _, stack := range r.Stacks {

@@ -4,10 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -15,23 +16,23 @@ import (
 
 // GuestIn is the argument that names one guest.
 type GuestIn struct {
-	Guest collect.Text `json:"guest" help:"VMID, exact name, or CLUSTER/VMID" required:"true" pos:"true"`
+	Guest inventory.Text `json:"guest" help:"VMID, exact name, or CLUSTER/VMID" required:"true" pos:"true"`
 }
 
 // MachineNamed returns a node or guest. The error for an unknown name lists theirs and otherNames.
-func MachineNamed(inv *collect.Inventory, name collect.Text, otherNames ...string) (inspect.Target, error) {
+func MachineNamed(inv *inventory.Inventory, name inventory.Text, otherNames ...string) (inspect.Target, error) {
 	guest, guestErr := inv.Find(name)
 	site, nodeErr := inv.Node(string(name))
 	switch {
 	case guestErr == nil && nodeErr == nil:
-		return inspect.Target{}, collect.Ambiguous(string(name), guest.Choice(), inv.NodeChoice(*site))
+		return inspect.Target{}, inventory.Ambiguous(string(name), guest.Choice(), inv.NodeChoice(*site))
 	case guestErr == nil:
-		return inspect.Target{Site: collect.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}, nil
+		return inspect.Target{Site: inventory.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}, nil
 	case nodeErr == nil:
 		return inspect.Target{Site: *site}, nil
-	case collect.AsError(nodeErr).Code == show.Ambiguous:
+	case session.AsError(nodeErr).Code == show.Ambiguous:
 		return inspect.Target{}, nodeErr
-	case collect.AsError(guestErr).Code != show.NotFound && !strings.HasPrefix(string(name), "/"): // a path is meant for name
+	case session.AsError(guestErr).Code != show.NotFound && !strings.HasPrefix(string(name), "/"): // a path is meant for name
 		return inspect.Target{}, guestErr
 	}
 	guests := show.Each(toolkit.InventoryGuests(inv), func(g model.Guest) string { return g.Name })
@@ -41,16 +42,16 @@ func MachineNamed(inv *collect.Inventory, name collect.Text, otherNames ...strin
 // GuestAndNode returns the guest and the node that the arguments name, and the clusters where
 // they are; only is the guest's VMID, 0 without one. Of a guest that is gone archives and
 // tasks may be left, so its number will do.
-func GuestAndNode(inv *collect.Inventory, guest collect.Text, node string) (only int, at collect.Site, clusters []*collect.Cluster, err error) {
+func GuestAndNode(inv *inventory.Inventory, guest inventory.Text, node string) (only int, at inventory.Site, clusters []*inventory.Cluster, err error) {
 	if at, clusters, err = inv.Narrow(node); err != nil || guest == "" {
 		return 0, at, clusters, err
 	}
 	p, err := inv.Find(guest)
 	if err == nil {
-		return p.VMID, at, show.Only(clusters, func(c *collect.Cluster) bool { return c == p.In }), nil
+		return p.VMID, at, show.Only(clusters, func(c *inventory.Cluster) bool { return c == p.In }), nil
 	}
 	ref, invalid := userinput.Guest(string(guest))
-	if invalid != nil || collect.AsError(err).Code != show.NotFound || ref.VMID < 1 {
+	if invalid != nil || session.AsError(err).Code != show.NotFound || ref.VMID < 1 {
 		return 0, at, nil, err
 	}
 	return ref.VMID, at, clusters, nil
@@ -58,7 +59,7 @@ func GuestAndNode(inv *collect.Inventory, guest collect.Text, node string) (only
 
 // Guests returns the guests that the arguments choose, each with its configuration,
 // by cluster and VMID.
-func Guests(s *collect.Session, inv *collect.Inventory, guest collect.Text, node string) ([]*collect.Place, error) {
+func Guests(s *session.Session, inv *inventory.Inventory, guest inventory.Text, node string) ([]*inventory.Place, error) {
 	if guest != "" {
 		p, err := inv.Find(guest)
 		if err != nil {
@@ -71,35 +72,35 @@ func Guests(s *collect.Session, inv *collect.Inventory, guest collect.Text, node
 		if err := RequireOnNode(p, at); err != nil {
 			return nil, err
 		}
-		collect.MissOldFiles(s, p.In)
-		if _, err := collect.ReadConfig(s, p); err != nil {
+		inventory.MissOldFiles(s, p.In)
+		if _, err := inventory.ReadConfig(s, p); err != nil {
 			return nil, err
 		}
-		return []*collect.Place{p}, nil
+		return []*inventory.Place{p}, nil
 	}
 	at, clusters, err := inv.Narrow(node)
-	var places []*collect.Place
+	var places []*inventory.Place
 	for _, c := range clusters {
-		places = append(places, collect.PlacesOf(s, inv, c)...)
+		places = append(places, inventory.PlacesOf(s, inv, c)...)
 	}
-	return slices.DeleteFunc(places, func(p *collect.Place) bool { return !at.Wants(p.Node) }), err
+	return slices.DeleteFunc(places, func(p *inventory.Place) bool { return !at.Wants(p.Node) }), err
 }
 
 // RequireOnNode refuses a guest that was named together with a node other than its own.
-func RequireOnNode(p *collect.Place, at collect.Site) error {
+func RequireOnNode(p *inventory.Place, at inventory.Site) error {
 	if at.Wants(p.Node) {
 		return nil
 	}
-	return collect.Errorf(show.InvalidArgument, "%s is on node %s, not %s", show.Guest(p.Type, p.VMID, p.Name), p.Node, at.Node)
+	return session.Errorf(show.InvalidArgument, "%s is on node %s, not %s", show.Guest(p.Type, p.VMID, p.Name), p.Node, at.Node)
 }
 
 // NamesOnlyAGuest reports whether a name that was given as a node is meant as a guest's, as in
 // `pvelens updates 101`.
-func NamesOnlyAGuest(inv *collect.Inventory, name string) bool {
+func NamesOnlyAGuest(inv *inventory.Inventory, name string) bool {
 	if _, _, err := inv.Narrow(name); err == nil {
 		return false
 	}
-	if _, err := inv.Find(collect.Text(name)); err == nil || collect.Digits(name) {
+	if _, err := inv.Find(inventory.Text(name)); err == nil || session.Digits(name) {
 		return true
 	}
 	guests := show.Each(toolkit.InventoryGuests(inv), func(g model.Guest) string { return g.Name })

@@ -7,8 +7,10 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -17,11 +19,11 @@ import (
 // NameIn is the input of a tool that takes the name of anything.
 type NameIn struct {
 	toolkit.Common
-	Name collect.Text `json:"name" help:"guest, stack, container, node, storage or site" required:"true" pos:"true"`
+	Name inventory.Text `json:"name" help:"guest, stack, container, node, storage or site" required:"true" pos:"true"`
 }
 
 // FindDescribable is [FindExactly] for the commands that have no answer for a thing that is only remembered.
-func FindDescribable(s *collect.Session, name collect.Text) (*collect.Inventory, locate.Match, error) {
+func FindDescribable(s *session.Session, name inventory.Text) (*inventory.Inventory, locate.Match, error) {
 	inv, match, err := FindExactly(s, name)
 	if err != nil {
 		return inv, match, err
@@ -33,10 +35,10 @@ func FindDescribable(s *collect.Session, name collect.Text) (*collect.Inventory,
 }
 
 // FindExactly is FindNamed for the commands that have no answer for a backup server, or for a part of a name.
-func FindExactly(s *collect.Session, name collect.Text) (*collect.Inventory, locate.Match, error) {
+func FindExactly(s *session.Session, name inventory.Text) (*inventory.Inventory, locate.Match, error) {
 	inv, match, err := FindNamed(s, name)
 	if match.Kind == userinput.KindBackupServer {
-		err = collect.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", toolkit.Suggestion(s, "pbs", match.Name))
+		err = session.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", toolkit.Suggestion(s, "pbs", match.Name))
 	}
 	if err == nil && match.Kind != userinput.KindSite {
 		err = RequireExact(s, string(name), match.Target)
@@ -46,7 +48,7 @@ func FindExactly(s *collect.Session, name collect.Text) (*collect.Inventory, loc
 
 // RequireExact refuses a target whose name a text only resembles and, except on a screen, one that only stands in
 // for what the text names.
-func RequireExact(s *collect.Session, text string, t locate.Target) error {
+func RequireExact(s *session.Session, text string, t locate.Target) error {
 	isExact := !t.Resembles && (!t.IsStandIn() || toolkit.IsForScreen(s))
 	if isExact {
 		return nil
@@ -77,7 +79,7 @@ func RequireName(kind, name string, names []string) error {
 	names = show.Only(model.CleanAll(names), func(n string) bool { return n != "" })
 	slices.Sort(names)
 	names = slices.Compact(names)
-	err := collect.Errorf(show.NotFound, "no %s named %s", kind, show.Quote(name))
+	err := session.Errorf(show.NotFound, "no %s named %s", kind, show.Quote(name))
 	if len(names) > 0 {
 		err.Hint = cmp.Or(show.DidYouMean(name, names), "available: "+show.Few(show.IDs(names)))
 	}
@@ -85,7 +87,7 @@ func RequireName(kind, name string, names []string) error {
 }
 
 // FindNamed resolves a name. Trouble with other machines does not make the result incomplete.
-func FindNamed(s *collect.Session, name collect.Text) (*collect.Inventory, locate.Match, error) {
+func FindNamed(s *session.Session, name inventory.Text) (*inventory.Inventory, locate.Match, error) {
 	s.Whole = true
 	quiet := s.Isolated()
 	inv, invErr := collect.ReadInventoryIfAny(quiet, scan.Needs)
@@ -97,14 +99,14 @@ func FindNamed(s *collect.Session, name collect.Text) (*collect.Inventory, locat
 		err = cmp.Or(invErr, err)
 	}
 	if m := match.Machine; m != nil && m.Guest != nil {
-		collect.MissStateOf(s, m.Guest)
+		inventory.MissStateOf(s, m.Guest)
 	}
-	return cmp.Or(inv, &collect.Inventory{}), match, err
+	return cmp.Or(inv, &inventory.Inventory{}), match, err
 }
 
 // Recall returns a sentence on what has become of a stack, container or guest for which a search has found
 // nothing. It returns "" if no call has seen one of that name.
-func Recall(s *collect.Session, name string) string {
+func Recall(s *session.Session, name string) string {
 	if fate := locate.Recall(s, show.Sought{Name: name}); fate != nil {
 		return locate.Sentence(fate)
 	}

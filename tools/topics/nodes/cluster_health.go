@@ -6,9 +6,13 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/clusterhealth"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -65,15 +69,15 @@ var ClusterHealthTool = toolkit.Define("cluster_health", "Show cluster health",
 		"differences between nodes. Use it to see whether the cluster survives another node failure. To "+
 		"plan a reboot, use plan_node_evacuation.",
 	toolkit.Policy[toolkit.Common, *ClusterHealthList]{MaxBytes: toolkit.MaxConcise, FirstToGo: "Findings:10 Clusters.Nodes:3"},
-	func(s *collect.Session, _ toolkit.Common) (*ClusterHealthList, error) {
+	func(s *session.Session, _ toolkit.Common) (*ClusterHealthList, error) {
 		s.Ahead("mounts") // the look before stamps
-		inv, err := collect.ReadInventory(s, collect.NeedHA|collect.NeedCluster)
+		inv, err := collect.ReadInventory(s, inventory.NeedHA|inventory.NeedCluster)
 		if err != nil {
 			return nil, err
 		}
-		views := collect.Each(inv.Clusters, func(c *collect.Cluster) model.ClusterFacts {
-			collect.MissOfflineNodes(s, c, "")
-			return collect.ReadClusterHealth(s, inv, c)
+		views := concurrent.Each(inv.Clusters, func(c *inventory.Cluster) model.ClusterFacts {
+			inventory.MissOfflineNodes(s, c, "")
+			return clusterhealth.Read(s, inv, c)
 		})
 		out, findings := &ClusterHealthList{Clusters: []judge.ClusterHealth{}}, []*judge.Finding{}
 		links := scan.CorosyncLinks(s, toolkit.JudgeOf(s), inv)

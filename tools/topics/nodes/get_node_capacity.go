@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -113,19 +116,19 @@ var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacit
 		MaxBytes:  toolkit.MaxConcise / 2,
 		FirstToGo: "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
 	},
-	toolkit.With(toolkit.Inventory(collect.NeedHA|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
-		sites, err := collect.ChooseSites(s, inv, in.Node)
+	toolkit.With(toolkit.Inventory(inventory.NeedHA|inventory.NeedLive), func(s *session.Session, inv *inventory.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
+		sites, err := inventory.ChooseSites(s, inv, in.Node)
 		if err != nil {
 			return nil, err
 		}
 		out := &CapacityList{templates: countTemplates(inv)}
 		sites, out.Page = show.Cut(sites, in.Offset, in.Limit)
-		out.Items = collect.Each(sites, func(at collect.Site) judge.Capacity {
+		out.Items = concurrent.Each(sites, func(at inventory.Site) judge.Capacity {
 			unreportedGuestsOf(s, at)
 			var capacity judge.Capacity
 			var h hardware
-			collect.Together(
-				func() { capacity = judge.NodeCapacity(collect.ReadNode(s, inv, at), toolkit.JudgeOf(s)) },
+			concurrent.Together(
+				func() { capacity = judge.NodeCapacity(nodestatus.Read(s, inv, at), toolkit.JudgeOf(s)) },
 				func() { h = hardwareOf(s, at) },
 			)
 			h.addTo(&capacity)
@@ -142,11 +145,11 @@ var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacit
 	}))
 
 // unreportedGuestsOf says where the running guests cannot be summed.
-func unreportedGuestsOf(s *collect.Session, at collect.Site) {
-	collect.MissUnmeasured(s, at, "the resources assigned to its guests are unknown or stale")
+func unreportedGuestsOf(s *session.Session, at inventory.Site) {
+	inventory.MissUnmeasured(s, at, "the resources assigned to its guests are unknown or stale")
 	_, told := at.Cluster.State.RRD.Nodes[at.Node]
 	if g := at.Cluster.Stateless(at.Node, false); told && len(g) > 0 && !model.Offline(at.Cluster.State, at.Node) {
-		s.Miss(at.Node, collect.Errorf(show.Internal, "pvestatd on %s does not report %s (%d in total), so the resources "+
+		s.Miss(at.Node, session.Errorf(show.Internal, "pvestatd on %s does not report %s (%d in total), so the resources "+
 			"assigned to running guests are unknown", at.Node, show.Guest(g[0].Type, g[0].VMID, ""), len(g)))
 	}
 }

@@ -4,10 +4,13 @@ import (
 	"slices"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/storage"
 )
@@ -18,17 +21,17 @@ type hardware struct {
 	sensors     []parse.Sensor
 }
 
-func hardwareOf(s *collect.Session, at collect.Site) (h hardware) {
+func hardwareOf(s *session.Session, at inventory.Site) (h hardware) {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil || model.Offline(at.Cluster.State, at.Node) {
 		return h // reading its capacity reports that
 	}
 	var mounts []parse.Mount
 	var df []parse.NodeFilesystem
-	collect.Together(
-		func() { mounts = collect.ReadMounts(s, at.Cluster, at.Node) },
-		func() { df = collect.Tell(s, e, "node-df", parse.DF).Value },
-		func() { h.sensors = collect.ReadSensors(s, e) },
+	concurrent.Together(
+		func() { mounts = inventory.ReadMounts(s, at.Cluster, at.Node) },
+		func() { df = session.Tell(s, e, "node-df", parse.DF).Value },
+		func() { h.sensors = nodestatus.ReadSensors(s, e) },
 	)
 	if len(mounts)+len(df) > 0 {
 		h.filesystems = model.Filesystems(mounts, df, at.Cluster.State.RRD, at.Node)
@@ -49,7 +52,7 @@ func (h hardware) addTo(c *judge.Capacity) {
 
 // AddInventory completes a report with what its scan did not need. It reads as a check does, so
 // that a limit leaves the report complete.
-func AddInventory(s *collect.Session, result *scan.Result, r *judge.Report) {
+func AddInventory(s *session.Session, result *scan.Result, r *judge.Report) {
 	s = s.ForCheck()
 	r.Disks = []judge.StorageComponent{}
 	for _, c := range result.Clusters {
@@ -57,11 +60,11 @@ func AddInventory(s *collect.Session, result *scan.Result, r *judge.Report) {
 			return row.Kind == model.ComponentDisk && row.Name != "all" // that row says why none could be listed
 		})
 		var nodes []hardware
-		collect.Together(
+		concurrent.Together(
 			func() { storage.AddSerials(s.Isolated(), c.Of, disks) },
 			func() { storage.AddFiles(s, c.Of, c.Storages, storage.FileQuery{WithBackups: true}, &r.StorageFiles) },
 			func() {
-				nodes = collect.Each(c.Nodes, func(n scan.Node) hardware { return hardwareOf(s, collect.Site{Cluster: c.Of, Node: n.Name}) })
+				nodes = concurrent.Each(c.Nodes, func(n scan.Node) hardware { return hardwareOf(s, inventory.Site{Cluster: c.Of, Node: n.Name}) })
 			},
 		)
 		r.Disks = slices.Concat(r.Disks, disks)

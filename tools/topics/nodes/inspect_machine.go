@@ -6,9 +6,11 @@ import (
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/inspect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model"
 	"pvelens/tools/model/facts"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -16,13 +18,13 @@ import (
 
 type inspectMachineIn struct {
 	toolkit.Common
-	Subject collect.Text `json:"subject,omitempty" help:"node or guest; default: all" pos:"true"`
-	Name    collect.Text `json:"name,omitempty" help:"only this interface, VLAN, IP set, chain, mount, dataset, device, package or directory" pos:"true" max:"100"`
-	Topic   facts.Topic  `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages,directories" default:"network"`
+	Subject inventory.Text `json:"subject,omitempty" help:"node or guest; default: all" pos:"true"`
+	Name    inventory.Text `json:"name,omitempty" help:"only this interface, VLAN, IP set, chain, mount, dataset, device, package or directory" pos:"true" max:"100"`
+	Topic   facts.Topic    `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages,directories" default:"network"`
 }
 
 // allNodes is the subject that leaves out the guests.
-const allNodes collect.Text = "node/*"
+const allNodes inventory.Text = "node/*"
 
 // coversGuests reports whether every running guest is entered. For networks, datasets and devices, the rows
 // of a node cover its guests.
@@ -47,7 +49,7 @@ var InspectMachineTool = toolkit.Define("inspect_machine", "Show a machine's net
 		Deep:      func(in inspectMachineIn) bool { return in.Topic == facts.DirectoriesTopic }, // to search a machine's disks
 		Trim:      fewerGuests,
 	},
-	func(s *collect.Session, in inspectMachineIn) (*facts.Result, error) {
+	func(s *session.Session, in inspectMachineIn) (*facts.Result, error) {
 		inv, err := collect.ReadInventory(s, inspect.Needs(in.Topic))
 		if err != nil {
 			return nil, err
@@ -132,7 +134,7 @@ func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) 
 	if in.Subject == "" && !in.coversGuests() && !in.coversGuestFirewalls() || in.Subject == allNodes {
 		where += " (no guest was searched)"
 	}
-	err := collect.AsError(locate.UnknownName(in.Topic.Noun()+" of "+where, result.Only, valid))
+	err := session.AsError(locate.UnknownName(in.Topic.Noun()+" of "+where, result.Only, valid))
 	err.Message = facts.WithUnsearched(err.Message, unsearched...)
 	if len(valid) == 0 && len(unsearched) > 0 {
 		err.Hint = "" // it would say that there is none
@@ -141,19 +143,19 @@ func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) 
 }
 
 // inspectionTargets returns the node or guest with a name, or all nodes for "".
-func inspectionTargets(s *collect.Session, inv *collect.Inventory, name collect.Text) ([]inspect.Target, error) {
+func inspectionTargets(s *session.Session, inv *inventory.Inventory, name inventory.Text) ([]inspect.Target, error) {
 	if name == "" || name == allNodes {
 		return inspect.Nodes(inv), nil
 	}
 	target, err := lookup.MachineNamed(inv, name)
 	if err == nil && target.Guest != nil {
-		_, err = collect.ReadConfig(s, target.Guest)
+		_, err = inventory.ReadConfig(s, target.Guest)
 	}
 	return []inspect.Target{target}, err
 }
 
 // topicLimits says what a reader could wrongly take for absent.
-func topicLimits(s *collect.Session, result *facts.Result, targets []inspect.Target) (notes []string) {
+func topicLimits(s *session.Session, result *facts.Result, targets []inspect.Target) (notes []string) {
 	if slices.ContainsFunc(result.Machines, func(m facts.Machine) bool { return m.Proxmox != nil && m.Proxmox.Enabled }) {
 		notes = append(notes, "The first matching rule decides. Not listed: disabled and FORWARD rules, "+
 			"and built-in rules for replies, MAC addresses, DHCP, ICMP, broadcasts and the cluster.")

@@ -1,11 +1,13 @@
 package nodes
 
 import (
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -64,7 +66,7 @@ var nodeColumns = column.List[nodeRow]{
 }
 
 // nodeRows takes the [judgedMemory] of each node.
-func nodeRows(s *collect.Session, inv *collect.Inventory, nodes []model.Node, memory []*float64) (rows []nodeRow) {
+func nodeRows(s *session.Session, inv *inventory.Inventory, nodes []model.Node, memory []*float64) (rows []nodeRow) {
 	j, templates := toolkit.JudgeOf(s), countTemplates(inv)
 	for i, n := range nodes {
 		row, subject := nodeRow{Node: n, templates: templates.on(n.NodeUse)}, model.Subject(n.Cluster, "node", n.Node)
@@ -77,19 +79,19 @@ func nodeRows(s *collect.Session, inv *collect.Inventory, nodes []model.Node, me
 
 // judgedMemory is the share that status judges, which leaves out the ZFS cache above its minimum. It only
 // colours a cell, so it is nil unless that is shown.
-func judgedMemory(s *collect.Session, view *column.View, inv *collect.Inventory, c *collect.Cluster, node string) *float64 {
+func judgedMemory(s *session.Session, view *column.View, inv *inventory.Inventory, c *inventory.Cluster, node string) *float64 {
 	e, err := c.At(node)
 	if err != nil || !view.Needs("memory") {
 		return nil
 	}
-	proc, _ := collect.Hear(s.Isolated(), e, "node-proc", parse.ParseNodeProc) // without it, the share is unknown
+	proc, _ := session.Hear(s.Isolated(), e, "node-proc", parse.ParseNodeProc) // without it, the share is unknown
 	return judge.NodeMemoryRatio(model.NodeView{Cluster: c.View(inv), Node: node, Proc: proc})
 }
 
 // templateCounts holds the number of templates by cluster and node. JSON counts them as guests, and screens do not.
 type templateCounts map[[2]string]int
 
-func countTemplates(inv *collect.Inventory) templateCounts {
+func countTemplates(inv *inventory.Inventory) templateCounts {
 	counts := templateCounts{}
 	for _, g := range toolkit.InventoryGuests(inv) {
 		counts[[2]string{g.Cluster, g.Node}] += model.BoolInt(g.Template)
@@ -145,18 +147,18 @@ var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 	"Lists the Proxmox nodes with their online state, version, uptime, usage and number of guests. "+
 		"Used memory includes the ZFS cache; use get_node_capacity to see what is really free.",
 	toolkit.Policy[listNodesIn, *NodeList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(nodeColumns, "node")},
-	toolkit.With(toolkit.Inventory(0), func(s *collect.Session, inv *collect.Inventory, in listNodesIn) (*NodeList, error) {
+	toolkit.With(toolkit.Inventory(0), func(s *session.Session, inv *inventory.Inventory, in listNodesIn) (*NodeList, error) {
 		out := &NodeList{view: in.View()}
 		var rows []model.Node
 		var memory []*float64
 		for _, c := range inv.Clusters {
-			collect.MissOfflineNodes(s, c, "")
-			collect.ReadOtherNumbers(s, c)
+			inventory.MissOfflineNodes(s, c, "")
+			inventory.ReadOtherNumbers(s, c)
 			more := model.Nodes(c.View(inv))
 			shares := make([]*float64, len(more))
-			collect.Parallel(more, func(i int, n model.Node) {
-				collect.MissUnmeasured(s, collect.Site{Cluster: c, Node: n.Node}, "its usage is unknown or stale")
-				collect.Together(
+			concurrent.Parallel(more, func(i int, n model.Node) {
+				inventory.MissUnmeasured(s, inventory.Site{Cluster: c, Node: n.Node}, "its usage is unknown or stale")
+				concurrent.Together(
 					func() { more[i].SSHDestination, more[i].PVEVersion = c.Destination(n.Node), versionOf(s, c, n.Node) },
 					func() { shares[i] = judgedMemory(s, out.view, inv, c, n.Node) },
 				)
@@ -180,14 +182,14 @@ var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 	}))
 
 // versionOf reads a node's PVE version.
-func versionOf(s *collect.Session, c *collect.Cluster, node string) string {
-	e, _ := collect.EntryOf(s, c, node)
+func versionOf(s *session.Session, c *inventory.Cluster, node string) string {
+	e, _ := inventory.EntryOf(s, c, node)
 	if e == nil {
 		return ""
 	}
-	p := collect.Tell(s, e, "node-packages", parse.ParsePackages)
+	p := session.Tell(s, e, "node-packages", parse.ParsePackages)
 	if p.Ok && p.Value.PVE == "" {
-		s.Miss(node, collect.Errorf(show.Internal, "node-packages: pve-manager is not fully installed"))
+		s.Miss(node, session.Errorf(show.Internal, "node-packages: pve-manager is not fully installed"))
 	}
 	return show.Clean(p.Value.PVE)
 }

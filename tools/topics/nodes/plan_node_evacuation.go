@@ -2,9 +2,14 @@ package nodes
 
 import (
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/ceph"
+	"pvelens/tools/collect/clusterhealth"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -26,10 +31,10 @@ var PlanNodeEvacuationTool = toolkit.Define("plan_node_evacuation", "Plan a node
 		FirstToGo:    "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 		StatesUrgent: func(plan *judge.EvacuationPlan) bool { return len(plan.Hazards) > 0 },
 	},
-	func(s *collect.Session, in planNodeEvacuationIn) (*judge.EvacuationPlan, error) {
-		need := collect.NeedConfigs | collect.NeedCluster | collect.NeedHA
+	func(s *session.Session, in planNodeEvacuationIn) (*judge.EvacuationPlan, error) {
+		need := inventory.NeedConfigs | inventory.NeedCluster | inventory.NeedHA
 		if !in.Migrate {
-			need |= collect.NeedLive
+			need |= inventory.NeedLive
 		}
 		inv, err := collect.ReadInventory(s, need)
 		if err != nil {
@@ -49,10 +54,10 @@ var PlanNodeEvacuationTool = toolkit.Define("plan_node_evacuation", "Plan a node
 		return out, nil
 	})
 
-func evacuationPlanOf(s *collect.Session, inv *collect.Inventory, at collect.Site) *judge.EvacuationPlan {
+func evacuationPlanOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) *judge.EvacuationPlan {
 	var view model.EvacView
 	var risks []judge.Finding
-	collect.Together(
+	concurrent.Together(
 		func() { view = EvacViewOf(s, inv, at) },
 		func() { risks = bootRisksOf(s, inv, at) },
 	)
@@ -66,13 +71,13 @@ func evacuationPlanOf(s *collect.Session, inv *collect.Inventory, at collect.Sit
 }
 
 // EvacViewOf reads what a plan is made from: what a reboot rests on, and every node.
-func EvacViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) (v model.EvacView) {
-	collect.MissOfflineNodes(s, at.Cluster, "")
+func EvacViewOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) (v model.EvacView) {
+	inventory.MissOfflineNodes(s, at.Cluster, "")
 	var sites map[string]model.EvacSite
-	collect.Together(
+	concurrent.Together(
 		func() { v = rebootViewOf(s, inv, at) },
 		func() {
-			sites = collect.By(at.Cluster.Nodes(), func(node string) model.EvacSite { return evacSiteOf(s, at.Cluster, node) })
+			sites = concurrent.By(at.Cluster.Nodes(), func(node string) model.EvacSite { return evacSiteOf(s, at.Cluster, node) })
 		},
 	)
 	v.Sites = sites
@@ -81,55 +86,55 @@ func EvacViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) (v 
 
 // rebootViewOf reads what tells whether a node may go down: the cluster's files, votes and
 // Ceph, and the node's tasks.
-func rebootViewOf(s *collect.Session, inv *collect.Inventory, at collect.Site) model.EvacView {
+func rebootViewOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) model.EvacView {
 	v := model.EvacView{Cluster: at.Cluster.View(inv), Node: at.Node, Configs: at.Cluster.Cluster, Now: s.Judged}
-	collect.Together(
+	concurrent.Together(
 		func() {
-			node, ceph := collect.ReadCeph(s, at.Cluster)
+			node, ceph := ceph.ReadHealth(s, at.Cluster)
 			v.Ceph, v.CephNotRead = ceph.Value, ceph.Why
 			if e, err := at.Cluster.At(node); ceph.Ok && err == nil {
-				collect.Together(
-					func() { v.CephMonitors = collect.Told(s, e, "ceph-monitors", parse.CephMonitors, s.Tolerate).Value },
-					func() { v.CephPools = collect.Told(s, e, "ceph-pools", parse.CephPools, s.Tolerate).Value },
+				concurrent.Together(
+					func() { v.CephMonitors = session.Told(s, e, "ceph-monitors", parse.CephMonitors, s.Tolerate).Value },
+					func() { v.CephPools = session.Told(s, e, "ceph-pools", parse.CephPools, s.Tolerate).Value },
 				)
 			}
 		},
-		func() { v.Corosync, v.Quorum = collect.ReadQuorum(s, at.Cluster) },
+		func() { v.Corosync, v.Quorum = clusterhealth.ReadQuorum(s, at.Cluster) },
 		func() {
-			e, why := collect.EntryOf(s, at.Cluster, at.Node)
+			e, why := inventory.EntryOf(s, at.Cluster, at.Node)
 			if v.TasksNotRead = why; e != nil {
-				tasks := collect.ReadTasks(s, e)
+				tasks := inventory.ReadTasks(s, e)
 				v.Tasks, v.TasksNotRead = tasks.Value.Tasks, tasks.Why
 			}
 		},
 	)
-	if !at.Cluster.Has(collect.NeedCluster) { // nobody knows whether there is one
+	if !at.Cluster.Has(inventory.NeedCluster) { // nobody knows whether there is one
 		v.CephNotRead = "the cluster's storages could not be read"
 	}
 	return v
 }
 
 // evacSiteOf reads what a node tells as a target, and of replicas.
-func evacSiteOf(s *collect.Session, c *collect.Cluster, node string) (site model.EvacSite) {
+func evacSiteOf(s *session.Session, c *inventory.Cluster, node string) (site model.EvacSite) {
 	// To ask the node itself for its guests' states would start Perl.
-	site.StateAge = collect.MissUnmeasured(s, collect.Site{Cluster: c, Node: node}, "")
-	e, why := collect.EntryOf(s, c, node)
+	site.StateAge = inventory.MissUnmeasured(s, inventory.Site{Cluster: c, Node: node}, "")
+	e, why := inventory.EntryOf(s, c, node)
 	if e == nil || c.Lone {
 		site.NotAsked = why
 		return site
 	}
-	collect.Together(
+	concurrent.Together(
 		func() {
-			links := collect.Tell(s, e, "addresses", parse.Links)
+			links := session.Tell(s, e, "addresses", parse.Links)
 			if site.NotAsked = links.Why; links.Ok {
 				site.Links = model.Index(links.Value, func(l *parse.Link) string { return l.Name })
 			}
 		},
-		func() { site.Proc = collect.Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
+		func() { site.Proc = session.Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
 		// Not to know the version takes nothing from the answer.
-		func() { site.Version = collect.Told(s, e, "node-packages", parse.ParsePackages, s.Note).Value.PVE },
-		func() { site.Mounts = collect.ReadMounts(s, c, node) },
-		func() { site.Replication = collect.ReadReplication(s, c, e) },
+		func() { site.Version = session.Told(s, e, "node-packages", parse.ParsePackages, s.Note).Value.PVE },
+		func() { site.Mounts = inventory.ReadMounts(s, c, node) },
+		func() { site.Replication = clusterhealth.ReadReplication(s, c, e) },
 	)
 	return site
 }

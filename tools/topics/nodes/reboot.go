@@ -2,9 +2,12 @@ package nodes
 
 import (
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -20,11 +23,11 @@ var RebootTool = toolkit.Define("reboot", "Plan a node reboot (does not reboot)"
 		"It only plans and never reboots anything. "+
 		"To migrate the guests first, use plan-node-evacuation.",
 	toolkit.Policy[rebootIn, *judge.Reboot]{ForPeople: true},
-	toolkit.With(toolkit.Inventory(collect.NeedConfigs|collect.NeedCluster|collect.NeedHA|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in rebootIn) (*judge.Reboot, error) {
+	toolkit.With(toolkit.Inventory(inventory.NeedConfigs|inventory.NeedCluster|inventory.NeedHA|inventory.NeedLive), func(s *session.Session, inv *inventory.Inventory, in rebootIn) (*judge.Reboot, error) {
 		if all := inv.Nodes(); in.Node == "" && len(all) == 1 {
 			in.Node = all[0]
 		} else if in.Node == "" {
-			return nil, collect.Errorf(show.InvalidArgument, "specify a node: %s", show.Few(all)).WithHint("pvelens reboot %s", judge.Pasted(all[0]))
+			return nil, session.Errorf(show.InvalidArgument, "specify a node: %s", show.Few(all)).WithHint("pvelens reboot %s", judge.Pasted(all[0]))
 		}
 		at, err := inv.Node(in.Node)
 		if err != nil {
@@ -33,12 +36,12 @@ var RebootTool = toolkit.Define("reboot", "Plan a node reboot (does not reboot)"
 		return rebootPlanOf(s, inv, *at), nil
 	}))
 
-func rebootPlanOf(s *collect.Session, inv *collect.Inventory, at collect.Site) *judge.Reboot {
+func rebootPlanOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) *judge.Reboot {
 	var plan judge.Reboot
 	var risks []judge.Finding
 	var impact *judge.RebootImpact
 	var containers []judge.GuestStart
-	collect.Together(
+	concurrent.Together(
 		func() { plan = toolkit.JudgeOf(s).Reboot(rebootViewOf(s, inv, at)) },
 		func() { risks = bootRisksOf(s, inv, at) },
 		func() {
@@ -53,7 +56,7 @@ func rebootPlanOf(s *collect.Session, inv *collect.Inventory, at collect.Site) *
 }
 
 // bootRisksOf returns the reasons why a node might not come back, including ignored ones.
-func bootRisksOf(s *collect.Session, inv *collect.Inventory, at collect.Site) []judge.Finding {
+func bootRisksOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) []judge.Finding {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return nil
@@ -61,10 +64,10 @@ func bootRisksOf(s *collect.Session, inv *collect.Inventory, at collect.Site) []
 	j := toolkit.JudgeOf(s)
 	j.Ignore = nil
 	var host, filesystems []*judge.Finding
-	collect.Together(
+	concurrent.Together(
 		func() { host = scan.BootRisks(s, j, inv, at) },
 		func() {
-			filesystems = j.BootFilesystems(inv.Label(at.Cluster), at.Node, collect.ReadHostStorage(s, e, model.ComponentFilesystem))
+			filesystems = j.BootFilesystems(inv.Label(at.Cluster), at.Node, storages.ReadHost(s, e, model.ComponentFilesystem))
 		},
 	)
 	return judge.Findings(append(host, filesystems...)...)

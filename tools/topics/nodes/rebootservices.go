@@ -5,19 +5,20 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/overview"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/endpoints"
 )
 
 // rebootImpactOf names the services that go down with a node, and those elsewhere that need them.
 // They add to the plan, so a host that cannot be read leaves it complete.
-func rebootImpactOf(s *collect.Session, inv *collect.Inventory, at collect.Site) (impact *judge.RebootImpact, containersDown []judge.GuestStart) {
+func rebootImpactOf(s *session.Session, inv *inventory.Inventory, at inventory.Site) (impact *judge.RebootImpact, containersDown []judge.GuestStart) {
 	quiet := s.Isolated()
 	quiet.Whole = true
 	defer overview.Expect(quiet)()

@@ -7,10 +7,15 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/gates"
+	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/machines"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -46,8 +51,8 @@ var CapabilitiesTool = toolkit.Define("capabilities", "Show permissions and acce
 	"Lists the available tools and profiles, and the privileges pvelens has on each host (root, sudo, gate or www-data). "+
 		"Use it to learn what can be inspected, or why a result is incomplete. It does not report cluster health.",
 	toolkit.Policy[capabilitiesIn, *Capabilities]{MaxBytes: toolkit.MaxConcise / 2, FirstToGo: "Items.Missing:6", DescribesAccess: true},
-	func(s *collect.Session, _ capabilitiesIn) (*Capabilities, error) {
-		rows := collect.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *collect.Entry) model.Access { return accessOf(s, e) })
+	func(s *session.Session, _ capabilitiesIn) (*Capabilities, error) {
+		rows := concurrent.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *session.Entry) model.Access { return accessOf(s, e) })
 		show.Sort(rows, func(a, b model.Access) int { return cmp.Compare(a.SSHDestination, b.SSHDestination) })
 		return &Capabilities{
 			Version: s.Env.Version, AllowlistSHA256: allowlist.Hash(), ReadOnly: true,
@@ -56,7 +61,7 @@ var CapabilitiesTool = toolkit.Define("capabilities", "Show permissions and acce
 	})
 
 // access finds out how far the rights on a host reach, by reading.
-func accessOf(s *collect.Session, e *collect.Entry) model.Access {
+func accessOf(s *session.Session, e *session.Entry) model.Access {
 	a := model.Access{SSHDestination: e.Dest, Role: string(e.Role), Missing: []model.MissingForm{}}
 	r, err := rightsOf(s, e)
 	if err != nil {
@@ -76,7 +81,7 @@ func accessOf(s *collect.Session, e *collect.Entry) model.Access {
 // A reach is how far the rights on a host go, and why no further.
 type reach struct {
 	files, root bool
-	why         *collect.Error
+	why         *session.Error
 	allow       []allowlist.Reach // what the profile says, and the gate
 	cluster     string
 	logs        bool // the profile allows some logs
@@ -116,7 +121,7 @@ func (r reach) forms(role allowlist.Role) (within []allowlist.Form, missing []mo
 	return within, missing
 }
 
-func levelOf(s *collect.Session, r reach) string {
+func levelOf(s *session.Session, r reach) string {
 	switch {
 	case r.root && s.Profile.Become != "none":
 		return s.Profile.Become
@@ -131,31 +136,31 @@ func levelOf(s *collect.Session, r reach) string {
 // lacks notes an error of one of the codes: it says that rights are missing. Another one
 // is given back.
 func (r *reach) lacks(err error, codes ...show.Code) error {
-	if err == nil || !slices.Contains(codes, collect.AsError(err).Code) {
+	if err == nil || !slices.Contains(codes, session.AsError(err).Code) {
 		return err
 	}
-	r.why = collect.AsError(err)
+	r.why = session.AsError(err)
 	return nil
 }
 
 // rightsOf tries one harmless form of each kind: echo, a read of the cluster's
 // state, and pvestatd's log or a daemon that runs. An error means that not even echo
 // works, or that a form fails for another reason than rights.
-func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
+func rightsOf(s *session.Session, e *session.Entry) (r reach, err error) {
 	r.allow, r.logs = []allowlist.Reach{allowlist.Reach(s.Profile.Allow)}, s.Logs().Access().Any()
 	if _, err := s.Ask(s.Ctx, e, "probe"); err != nil {
 		return r, err
 	}
 	if s.Profile.Become == string(allowlist.ViaGate) {
-		if v, err := collect.ReadGate(s, e); err == nil {
+		if v, err := gates.Read(s, e); err == nil {
 			r.allow = append(r.allow, v.Allow)
 			if !v.IsCurrent() {
-				s.Miss("", collect.GateOutdated(e.Name()))
+				s.Miss("", session.GateOutdated(e.Name()))
 			}
 		}
 	}
 	if e.Role == allowlist.PVE {
-		members, err := collect.Meet(s.Ctx, s, e)
+		members, err := inventory.Meet(s.Ctx, s, e)
 		if err != nil {
 			err = r.lacks(err, show.PermissionDenied)
 			return r, err
@@ -193,13 +198,13 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 
 // dockerReach tries a daemon that runs. Where none does, only root is known to be
 // let in.
-func dockerReach(s *collect.Session, e *collect.Entry, r *reach) error {
-	seen, err := collect.ReadRuntimes(s, collect.MachineAt(e, nil))
+func dockerReach(s *session.Session, e *session.Entry, r *reach) error {
+	seen, err := guestos.ReadRuntimes(s, machines.At(e, nil))
 	if err != nil {
 		return err
 	}
 	if seen.Docker != parse.Present {
-		r.why = collect.Errorf(show.Unsupported, "no Docker daemon is running, and a query could start one")
+		r.why = session.Errorf(show.Unsupported, "no Docker daemon is running, and a query could start one")
 		return nil
 	}
 	out, err := s.Exec(s.Ctx, e, "host-docker-version")

@@ -8,7 +8,10 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/networks"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -41,14 +44,14 @@ type FoundNode struct {
 // Discover asks destinations who they are, and tries the other members of their clusters under their
 // names, then under their addresses. open gives the backend for a list of destinations. peers returns the
 // destinations to try for a member's name or address, given the destination that reported it.
-func Discover(ctx context.Context, destinations []string, peers func(seed, host string) []string, open func(nodes []string) (*collect.Backend, error)) (*Discovery, error) {
+func Discover(ctx context.Context, destinations []string, peers func(seed, host string) []string, open func(nodes []string) (*session.Backend, error)) (*Discovery, error) {
 	s, inv, err := inventoryWith(ctx, destinations, open)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	// A cluster is known by its members: another one may have the same name.
-	key := func(c *collect.Cluster) (members string) {
+	key := func(c *inventory.Cluster) (members string) {
 		if c.Lone {
 			return c.State.Members.Node
 		}
@@ -86,7 +89,7 @@ func Discover(ctx context.Context, destinations []string, peers func(seed, host 
 		defer more.Close()
 		s, inv = more, wider
 	}
-	out := &Discovery{Networks: show.Texts(collect.ReadOwnNetworks(s))}
+	out := &Discovery{Networks: show.Texts(networks.ReadOwn(s))}
 	strangers := map[string]bool{} // names that led to another cluster
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
@@ -145,7 +148,7 @@ func isAddress(destination string) bool {
 	return err == nil
 }
 
-func backupServersOf(c *collect.Cluster) []string {
+func backupServersOf(c *inventory.Cluster) []string {
 	if c.Cluster == nil {
 		return nil
 	}
@@ -158,17 +161,17 @@ func backupServersOf(c *collect.Cluster) []string {
 	return servers
 }
 
-func inventoryWith(ctx context.Context, nodes []string, open func([]string) (*collect.Backend, error)) (*collect.Session, *collect.Inventory, error) {
-	env := &collect.Env{Open: func(string) (*collect.Backend, error) { return open(nodes) }}
+func inventoryWith(ctx context.Context, nodes []string, open func([]string) (*session.Backend, error)) (*session.Session, *inventory.Inventory, error) {
+	env := &session.Env{Open: func(string) (*session.Backend, error) { return open(nodes) }}
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{})
 	if err != nil {
 		return nil, nil, err
 	}
 	s.Tool = "init"
-	inv, err := collect.ReadInventory(s, collect.NeedCluster)
+	inv, err := collect.ReadInventory(s, inventory.NeedCluster)
 	if err != nil {
 		s.Close()
-		e := *collect.AsError(err)
+		e := *session.AsError(err)
 		show.Scrub(&e)
 		return nil, nil, &e
 	}

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -22,7 +22,7 @@ func proposedDevices(plan *sitecheck.Plan) []DeviceNote {
 }
 
 // TryDevices probes some of the profile's devices, and returns those that do not answer, with how they fail.
-func TryDevices(ctx context.Context, backend *collect.Backend, devices []profiles.Device) (failing []DeviceNote, err error) {
+func TryDevices(ctx context.Context, backend *session.Backend, devices []profiles.Device) (failing []DeviceNote, err error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return nil, err
@@ -39,8 +39,8 @@ func TryDevices(ctx context.Context, backend *collect.Backend, devices []profile
 	return failing, nil
 }
 
-func openForInit(ctx context.Context, backend *collect.Backend) (*collect.Session, error) {
-	s, err := toolkit.OpenSession(&collect.Env{Open: func(string) (*collect.Backend, error) { return backend, nil }}, ctx, toolkit.Common{})
+func openForInit(ctx context.Context, backend *session.Backend) (*session.Session, error) {
+	s, err := toolkit.OpenSession(&session.Env{Open: func(string) (*session.Backend, error) { return backend, nil }}, ctx, toolkit.Common{})
 	if err == nil {
 		s.Tool, s.Whole = "init", true
 	}

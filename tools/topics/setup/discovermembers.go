@@ -5,9 +5,10 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -25,7 +26,7 @@ type KeyOffer struct {
 type attempt struct {
 	destination string
 	target      *profiles.Target // nil if ssh_config cannot be used for it
-	err         *collect.Error   // nil if it was not tried, or led to another node
+	err         *session.Error   // nil if it was not tried, or led to another node
 }
 
 func (a attempt) failedBy(cause show.Cause) bool { return a.err != nil && a.err.Cause == cause }
@@ -45,9 +46,9 @@ func (a attempt) hasOtherKey() bool {
 
 // unreachedMember says why a member does not answer at any of its destinations. If isNamed is set, the
 // owner has chosen the one that the cluster has for it.
-func unreachedMember(s *collect.Session, c *collect.Cluster, node string, guesses []string, isNamed bool) FoundNode {
+func unreachedMember(s *session.Session, c *inventory.Cluster, node string, guesses []string, isNamed bool) FoundNode {
 	_, err := c.At(node)
-	failure, placed := collect.AsError(err), c.Destination(node)
+	failure, placed := session.AsError(err), c.Destination(node)
 	n := FoundNode{Name: node, Destination: placed, Trouble: failure.Message, Step: failure.Hint}
 	attempts := attemptsAt(s, append([]string{placed}, guesses...), !model.Offline(c.State, node))
 	if len(attempts) == 0 {
@@ -71,7 +72,7 @@ func unreachedMember(s *collect.Session, c *collect.Cluster, node string, guesse
 	}
 	keys := reportedKeys(s, c, node)
 	if err := conflict(keys, attempts); err != nil {
-		n.failWith(collect.AsError(err))
+		n.failWith(session.AsError(err))
 		return n
 	}
 	offer := newKeyOffer(c.Server, keys, attempts)
@@ -85,28 +86,28 @@ func unreachedMember(s *collect.Session, c *collect.Cluster, node string, guesse
 }
 
 // firstAnswering returns the best guess that leads to a member, so that the fastest does not win. It is "" if none does.
-func firstAnswering(s *collect.Session, c *collect.Cluster, node string, guesses []string) string {
+func firstAnswering(s *session.Session, c *inventory.Cluster, node string, guesses []string) string {
 	for _, destination := range guesses {
-		if e := entryOf(s, destination); e != nil && c.NodeName(destination) == node && collect.AwaitNode(s, e) == nil && e.Node() == node {
+		if e := entryOf(s, destination); e != nil && c.NodeName(destination) == node && inventory.AwaitNode(s, e) == nil && e.Node() == node {
 			return destination
 		}
 	}
 	return ""
 }
 
-func entryOf(s *collect.Session, destination string) *collect.Entry {
-	if i := slices.IndexFunc(s.Nodes, func(e *collect.Entry) bool { return e.Dest == destination }); i >= 0 {
+func entryOf(s *session.Session, destination string) *session.Entry {
+	if i := slices.IndexFunc(s.Nodes, func(e *session.Entry) bool { return e.Dest == destination }); i >= 0 {
 		return s.Nodes[i]
 	}
 	return nil
 }
 
-func (n *FoundNode) failWith(err *collect.Error) {
+func (n *FoundNode) failWith(err *session.Error) {
 	n.Trouble, n.Step, n.RejectsKey = err.Message, err.Hint, err.Code == show.HostKey
 }
 
 // attemptsAt leaves out empty and repeated destinations.
-func attemptsAt(s *collect.Session, destinations []string, isOnline bool) (attempts []attempt) {
+func attemptsAt(s *session.Session, destinations []string, isOnline bool) (attempts []attempt) {
 	for i, destination := range destinations {
 		if destination == "" || slices.Contains(destinations[:i], destination) {
 			continue
@@ -116,8 +117,8 @@ func attemptsAt(s *collect.Session, destinations []string, isOnline bool) (attem
 			a.target = host.Target
 		}
 		if e := entryOf(s, destination); e != nil && isOnline {
-			if err := collect.AwaitNode(s, e); err != nil {
-				a.err = collect.AsError(err)
+			if err := inventory.AwaitNode(s, e); err != nil {
+				a.err = session.AsError(err)
 			}
 		}
 		attempts = append(attempts, a)
@@ -126,8 +127,8 @@ func attemptsAt(s *collect.Session, destinations []string, isOnline bool) (attem
 }
 
 // reportedKeys returns none before Proxmox VE 8.2, or if they cannot be read. The owner then verifies the key.
-func reportedKeys(s *collect.Session, c *collect.Cluster, node string) (keys []transport.ReportedKey) {
-	all, _ := collect.Hear(s, c.Server, "member-keys", parse.MemberKeys)
+func reportedKeys(s *session.Session, c *inventory.Cluster, node string) (keys []transport.ReportedKey) {
+	all, _ := session.Hear(s, c.Server, "member-keys", parse.MemberKeys)
 	for _, blob := range all[node] {
 		if key, ok := transport.ParseReportedKey(blob); ok {
 			keys = append(keys, key)
@@ -148,7 +149,7 @@ func conflict(keys []transport.ReportedKey, attempts []attempt) error {
 	return nil
 }
 
-func newKeyOffer(source *collect.Entry, keys []transport.ReportedKey, attempts []attempt) *KeyOffer {
+func newKeyOffer(source *session.Entry, keys []transport.ReportedKey, attempts []attempt) *KeyOffer {
 	offer := &KeyOffer{Source: source.Name(), SourceDestination: source.Dest, Fingerprints: show.Texts(keys), Lines: map[string][]string{}}
 	for _, a := range attempts {
 		// Only a connection shows what a KnownHostsCommand knows.

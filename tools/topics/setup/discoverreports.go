@@ -6,7 +6,10 @@ import (
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/addressbook"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/containers"
 )
@@ -27,7 +30,7 @@ type Reportable struct {
 }
 
 // DiscoverReportable reads the profile's machines once. It probes and pings nothing.
-func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportable, error) {
+func DiscoverReportable(ctx context.Context, backend *session.Backend) (Reportable, error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return Reportable{}, err
@@ -43,7 +46,7 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 	}
 	var found Reportable
 	for _, e := range inv.Unplaced {
-		found.addUnreached(e.Dest, collect.AwaitNode(s, e))
+		found.addUnreached(e.Dest, inventory.AwaitNode(s, e))
 	}
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
@@ -63,7 +66,7 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 		}
 		found.Undeclared = book.Undeclared(show.Each(networks, netip.Prefix.Addr)...)
 	}
-	answers := collect.Answers(collect.ReadContainers(s, places))
+	answers := docker.Answers(docker.ReadContainers(s, places))
 	for _, a := range answers {
 		found.Containers += len(a.Containers)
 		for name := range model.Projects(a.Containers) {
@@ -77,7 +80,7 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 
 func (r *Reportable) addUnreached(node string, err error) {
 	if err != nil {
-		p := show.Problem(*collect.AsError(err))
+		p := show.Problem(*session.AsError(err))
 		p.Node, p.Unreached = node, true
 		show.Scrub(&p)
 		r.Unreached = append(r.Unreached, p)

@@ -3,16 +3,17 @@ package setup
 import (
 	"strconv"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/tunnels"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // tunnelLogs proposes entries of logs, each with the label of its machine. These machines run a
 // tunnel whose rules are in no file, and their logs may not be read.
-func tunnelLogs(s *collect.Session, inv *collect.Inventory, hosts []services.Host) map[string]string {
+func tunnelLogs(s *session.Session, inv *inventory.Inventory, hosts []services.Host) map[string]string {
 	all := tunnels.All(hosts)
 	machines := map[string]string{}
 	for _, t := range show.Only(all, func(t tunnels.Passage) bool { return len(t.Routes())+len(t.Others) == 0 }) {

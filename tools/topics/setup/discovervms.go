@@ -8,7 +8,10 @@ import (
 	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/vmssh"
+	"pvelens/tools/concurrent"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -22,7 +25,7 @@ type FoundVM struct {
 
 // DiscoverVMs returns the running Linux VMs that have no SSH destination, with those that known_hosts
 // and the aliases of ssh_config suggest. It connects to none of these.
-func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string) ([]FoundVM, error) {
+func DiscoverVMs(ctx context.Context, backend *session.Backend, aliases []string) ([]FoundVM, error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return nil, err
@@ -31,11 +34,11 @@ func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string
 	if !mayConnectToVMs(s) {
 		return nil, nil
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, inventory.NeedContainers)
 	if err != nil {
 		return nil, err
 	}
-	vms := show.Only(vmsOf(inv), func(p *collect.Place) bool {
+	vms := show.Only(vmsOf(inv), func(p *inventory.Place) bool {
 		_, isListed := listedVM(s, p)
 		return !isListed && mayRunLinux(p) && whyNotNow(p) == "" && p.Routes(s).TryDestination().Destination == ""
 	})
@@ -43,7 +46,7 @@ func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string
 		return nil, nil
 	}
 	known := vmssh.Read(s, aliases)
-	return collect.Each(vms, func(p *collect.Place) FoundVM {
+	return concurrent.Each(vms, func(p *inventory.Place) FoundVM {
 		found := FoundVM{VM: newVMEntry(p), Label: p.Who()}
 		switch t := known.Suggest(p); {
 		case t == nil:
@@ -58,27 +61,27 @@ func DiscoverVMs(ctx context.Context, backend *collect.Backend, aliases []string
 
 // VerifyVM connects to a destination that the owner has confirmed, and returns the entry to save. If
 // vm.Become is "", it finds out what the login needs.
-func VerifyVM(ctx context.Context, backend *collect.Backend, vm profiles.VM) (FoundVM, error) {
+func VerifyVM(ctx context.Context, backend *session.Backend, vm profiles.VM) (FoundVM, error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return FoundVM{}, err
 	}
 	defer s.Close()
 	if !mayConnectToVMs(s) {
-		return FoundVM{}, collect.Errorf(show.Config, "the profile does not allow reading inside guests").WithHint(`set allow = "guests" in the profile`)
+		return FoundVM{}, session.Errorf(show.Config, "the profile does not allow reading inside guests").WithHint(`set allow = "guests" in the profile`)
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, inventory.NeedContainers)
 	if err != nil {
 		return FoundVM{}, err
 	}
-	p, err := inv.Find(collect.Text(vm.Key()))
+	p, err := inv.Find(inventory.Text(vm.Key()))
 	switch {
 	case err != nil:
 		return FoundVM{}, err
 	case p.Type != "qemu":
-		return FoundVM{}, collect.Errorf(show.InvalidArgument, "%s is a container, which is always read through its node", p.Who())
+		return FoundVM{}, session.Errorf(show.InvalidArgument, "%s is a container, which is always read through its node", p.Who())
 	case whyNotNow(p) != "":
-		return FoundVM{}, collect.Errorf(show.Unsupported, "%s", whyNotNow(p))
+		return FoundVM{}, session.Errorf(show.Unsupported, "%s", whyNotNow(p))
 	}
 	found := FoundVM{VM: vm, Label: p.Who()}
 	found.Cluster = newVMEntry(p).Cluster
@@ -93,12 +96,12 @@ func VerifyVM(ctx context.Context, backend *collect.Backend, vm profiles.VM) (Fo
 }
 
 // findRights sets Become and Note. It tries sudo only on a machine that has proved to be the VM.
-func (f *FoundVM) findRights(s *collect.Session, p *collect.Place) error {
-	try := func(become allowlist.Become) collect.VMAccess {
+func (f *FoundVM) findRights(s *session.Session, p *inventory.Place) error {
+	try := func(become allowlist.Become) session.VMAccess {
 		f.Become = string(become)
 		host, err := s.VMHost(s.Ctx, f.VM)
 		if err != nil {
-			return collect.VMAccess{Err: err}
+			return session.VMAccess{Err: err}
 		}
 		return p.Routes(s).TryHost(host)
 	}
@@ -106,7 +109,7 @@ func (f *FoundVM) findRights(s *collect.Session, p *collect.Place) error {
 	access := try(cmp.Or(given, allowlist.AsIs))
 	switch {
 	case given != "":
-	case access.Err != nil && collect.AsError(access.Err).Code == show.Config: // a gate has refused, or the same error follows
+	case access.Err != nil && session.AsError(access.Err).Code == show.Config: // a gate has refused, or the same error follows
 		access = try(allowlist.ViaGate)
 	case access.Err == nil && !access.Root:
 		if access.Root = try(allowlist.Sudo).Err == nil; !access.Root {
@@ -119,7 +122,7 @@ func (f *FoundVM) findRights(s *collect.Session, p *collect.Place) error {
 	var docker reach
 	_ = dockerReach(s, loginEntry(f.VM, allowlist.Docker), &docker) // a failure leaves its access unproven
 	if !docker.root && p.HasAgent() {
-		return collect.Errorf(show.PermissionDenied, "this login can read neither as root nor from Docker, so it would be no faster").
+		return session.Errorf(show.PermissionDenied, "this login can read neither as root nor from Docker, so it would be no faster").
 			WithHint("give the user passwordless sudo, install the gate in the VM, or log in as root")
 	}
 	f.Note = withoutRoot(p)

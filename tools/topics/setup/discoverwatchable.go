@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -35,7 +36,7 @@ type FoundSite struct {
 }
 
 // DiscoverWatchable reads the profile's machines once. It probes nothing.
-func DiscoverWatchable(ctx context.Context, backend *collect.Backend) (Watchable, error) {
+func DiscoverWatchable(ctx context.Context, backend *session.Backend) (Watchable, error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return Watchable{}, err
@@ -54,7 +55,7 @@ func DiscoverWatchable(ctx context.Context, backend *collect.Backend) (Watchable
 }
 
 // foundSites leaves out the devices, and what the profile excludes.
-func foundSites(s *collect.Session, plan *sitecheck.Plan) (found []FoundSite) {
+func foundSites(s *session.Session, plan *sitecheck.Plan) (found []FoundSite) {
 	for _, site := range plan.Distinct() {
 		r, h := site.Front.Request, site.Front.Host
 		namesGuest := func(entry string) bool { return sitecheck.NamesGuest(entry, h) }

@@ -8,7 +8,11 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/gates"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/transport"
@@ -102,7 +106,7 @@ func (d *Doctor) AddSetting(step model.Step) {
 // Diagnose looks at every host of a profile: what ssh_config makes of it, and,
 // unless resolveOnly, whether login, shell, rights, gate and forms are in order.
 // It reads only; nothing that could change a node is sent, not even as a test.
-func Diagnose(ctx context.Context, env *collect.Env, profile string, resolveOnly bool) (*Doctor, error) {
+func Diagnose(ctx context.Context, env *session.Env, profile string, resolveOnly bool) (*Doctor, error) {
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile, Detail: "detailed"})
 	if err != nil {
 		return nil, err
@@ -114,7 +118,7 @@ func Diagnose(ctx context.Context, env *collect.Env, profile string, resolveOnly
 		hosts = append(hosts, vmLogins(s)...)
 	}
 	out := &Doctor{Nodes: make([]model.Checkup, len(hosts))}
-	collect.Parallel(hosts, func(i int, e *collect.Entry) {
+	concurrent.Parallel(hosts, func(i int, e *session.Entry) {
 		out.Nodes[i] = checkupOf(s, e, resolveOnly)
 		s.Progress(i+1, len(hosts), "%s", e.Dest)
 	})
@@ -147,11 +151,11 @@ func Diagnose(ctx context.Context, env *collect.Env, profile string, resolveOnly
 	return out, nil
 }
 
-func checkupOf(s *collect.Session, e *collect.Entry, resolveOnly bool) model.Checkup {
+func checkupOf(s *session.Session, e *session.Entry, resolveOnly bool) model.Checkup {
 	c := model.Checkup{Name: e.Dest, Role: string(e.Role), IdentityFiles: []string{}, ProxyJump: []string{}, Steps: []model.Step{}, Missing: []model.MissingForm{}}
 	host, err := s.HostOf(s.Ctx, e)
 	if err != nil {
-		bad := collect.AsError(err)
+		bad := session.AsError(err)
 		c.Add("ssh_config", model.Fail, bad.Message, bad.Hint)
 		return c
 	}
@@ -173,10 +177,10 @@ func checkupOf(s *collect.Session, e *collect.Entry, resolveOnly bool) model.Che
 
 // examine goes from the login to the forms; a step that fails ends it, since
 // nothing after it can work.
-func examineOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *transport.Host) {
+func examineOf(s *session.Session, c *model.Checkup, e *session.Entry, host *transport.Host) {
 	out, err := s.Exec(s.Ctx, e, "probe")
 	if err == nil {
-		if bad := collect.Failure(out); bad != nil {
+		if bad := session.Failure(out); bad != nil {
 			err = bad
 		}
 	}
@@ -207,12 +211,12 @@ func examineOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *tra
 
 // failed adds a step that came to an error.
 func failed(c *model.Checkup, step, status string, err error) {
-	bad := collect.AsError(err)
+	bad := session.AsError(err)
 	c.Add(step, status, string(bad.Code)+": "+bad.Message, bad.Hint)
 }
 
 // say tells how far the rights reach, and the way further.
-func sayOf(c *model.Checkup, e *collect.Entry, r reach) {
+func sayOf(c *model.Checkup, e *session.Entry, r reach) {
 	why, hint := "", "install the gate (`pvelens gate install-script`) for full access without a root login"
 	if r.why != nil {
 		why, hint = ": "+r.why.Message, r.why.Hint
@@ -246,7 +250,7 @@ func sayOf(c *model.Checkup, e *collect.Entry, r reach) {
 // lock finds out whether a gate stands on the node, and whether its table is
 // ours. The one form that a gate refuses by design does nothing where there is
 // none.
-func lockOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *transport.Host) {
+func lockOf(s *session.Session, c *model.Checkup, e *session.Entry, host *transport.Host) {
 	out, err := s.Exec(s.Ctx, e, "lock-probe")
 	switch {
 	case err != nil:
@@ -259,9 +263,9 @@ func lockOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *transp
 		c.Add("gate", model.OK, "none: the allowlist is enforced by the client only", "")
 		return
 	}
-	v, err := collect.ReadGate(s, e)
+	v, err := gates.Read(s, e)
 	if err != nil {
-		c.Add("gate", model.Warn, "commands are restricted, but the gate's version cannot be read", collect.AsError(err).Message)
+		c.Add("gate", model.Warn, "commands are restricted, but the gate's version cannot be read", session.AsError(err).Message)
 		return
 	}
 	if s.Profile.Logs.Any() && v.Logs == "none" {
@@ -280,23 +284,23 @@ func lockOf(s *collect.Session, c *model.Checkup, e *collect.Entry, host *transp
 		c.Add("gate", model.OK, "active: the gate supports every command of this version", "")
 		return
 	}
-	outdated := collect.GateOutdated(e.Name())
+	outdated := session.GateOutdated(e.Name())
 	_ = s.Refused(outdated) // even if no command has been refused yet
 	c.Add("gate", model.Warn, "the gate is outdated; `pvelens allowlist diff` shows how it differs", outdated.Hint)
 }
 
 // checkAttach tries sudo with the program that enters LXC guests, which every such command needs a guest for.
-func (d *Doctor) checkAttach(s *collect.Session) {
+func (d *Doctor) checkAttach(s *session.Session) {
 	if !toolkit.AllowsGuests(s) || !slices.ContainsFunc(d.Nodes, func(c model.Checkup) bool { return c.Level == "sudo" }) {
 		return
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedLive)
+	inv, err := collect.ReadInventory(s, inventory.NeedLive)
 	if err != nil {
 		return // which the hosts' own steps explain
 	}
 	for _, c := range inv.Clusters {
-		collect.Parallel(c.Nodes(), func(_ int, node string) {
-			guests := show.Only(inv.Places(c), func(p *collect.Place) bool { return p.Node == node && p.Type == "lxc" && p.Status == model.Running })
+		concurrent.Parallel(c.Nodes(), func(_ int, node string) {
+			guests := show.Only(inv.Places(c), func(p *inventory.Place) bool { return p.Node == node && p.Type == "lxc" && p.Status == model.Running })
 			if e, err := c.At(node); err == nil && len(guests) > 0 {
 				_, _ = s.Exec(s.Ctx, e, "lxc-route-rules", strconv.Itoa(guests[0].VMID)) // the session keeps a refusal
 			}
@@ -306,19 +310,19 @@ func (d *Doctor) checkAttach(s *collect.Session) {
 
 // formsOf tries every form that needs no value, starts no Perl and at most reads;
 // of the others it says what rights they need.
-func formsOf(s *collect.Session, c *model.Checkup, e *collect.Entry, r reach) {
+func formsOf(s *session.Session, c *model.Checkup, e *session.Entry, r reach) {
 	within, missing := r.forms(e.Role)
 	c.FormsTotal, c.Missing = len(within)+len(missing), append(c.Missing, missing...)
-	errs := collect.Each(within, func(f allowlist.Form) error {
+	errs := concurrent.Each(within, func(f allowlist.Form) error {
 		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !IsPlain(f) || searchesDisks(f) || f.ReadsLogs() {
 			return nil
 		}
 		return tryCommand(s, e, f)
 	})
 	for i, f := range within {
-		bad := &collect.Error{}
+		bad := &session.Error{}
 		if errs[i] != nil {
-			bad = collect.AsError(errs[i])
+			bad = session.AsError(errs[i])
 		}
 		if bad.Cause == show.CauseNotRecorded {
 			c.FormsTotal-- // a gap in the recording says nothing about the host
@@ -346,13 +350,13 @@ func searchesDisks(f allowlist.Form) bool {
 }
 
 // tryCommand runs a command to see whether it works on the host.
-func tryCommand(s *collect.Session, e *collect.Entry, f allowlist.Form) error {
+func tryCommand(s *session.Session, e *session.Entry, f allowlist.Form) error {
 	isJournalSubset := slices.ContainsFunc(allowlist.Signatures(), func(sig allowlist.Signature) bool { return sig.Command == f.ID })
 	if isJournalSubset {
 		return nil // it works if journal-events does, and each run reads a week of logs
 	}
 	_, err := s.Ask(s.Ctx, e, f.ID)
-	if f.ID == "time-sync" && collect.CauseOf(err) == show.CauseNotInstalled {
+	if f.ID == "time-sync" && session.CauseOf(err) == show.CauseNotInstalled {
 		return nil // the host uses an NTP client other than chrony
 	}
 	return err

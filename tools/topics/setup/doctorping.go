@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // checkPing has a node ping itself, because no address can be proven free if the SSH user may not ping.
-func checkPing(s *collect.Session, c *model.Checkup, e *collect.Entry, r reach) {
+func checkPing(s *session.Session, c *model.Checkup, e *session.Entry, r reach) {
 	if e.Role != allowlist.PVE || c.User == "root" || r.needs(allowlist.ByID("ping")) != "" {
 		return
 	}
@@ -24,7 +24,7 @@ func checkPing(s *collect.Session, c *model.Checkup, e *collect.Entry, r reach) 
 	if err != nil {
 		return // other commands report a lost connection or a refusal
 	}
-	failure := collect.Failure(out)
+	failure := session.Failure(out)
 	if failure == nil {
 		return
 	}
@@ -38,8 +38,8 @@ func checkPing(s *collect.Session, c *model.Checkup, e *collect.Entry, r reach) 
 	c.Add("ping", model.Warn, "no address can be proven free: "+failure.Message, hint)
 }
 
-func ownPermittedAddress(s *collect.Session, e *collect.Entry) netip.Addr {
-	links, _ := collect.Hear(s, e, "addresses", parse.Links) // formsOf reports a failure
+func ownPermittedAddress(s *session.Session, e *session.Entry) netip.Addr {
+	links, _ := session.Hear(s, e, "addresses", parse.Links) // formsOf reports a failure
 	for _, link := range links {
 		for _, a := range link.Addresses {
 			if slices.ContainsFunc(s.Profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Contains(a.Prefix.Addr()) }) {

@@ -6,15 +6,17 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/containerhistory"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/watch"
 )
 
 // checkIgnores reports ignore entries whose guest, tag or subject does not exist.
-func (d *Doctor) checkIgnores(s *collect.Session) {
+func (d *Doctor) checkIgnores(s *session.Session) {
 	unmatched, err := scan.UnmatchedIgnores(s)
 	if err != nil {
 		d.addUnchecked("ignore", err)
@@ -30,18 +32,18 @@ func (d *Doctor) checkIgnores(s *collect.Session) {
 }
 
 // checkPauses reports recurring pauses whose name is unknown or ambiguous.
-func (d *Doctor) checkPauses(f *collect.Fleet) {
+func (d *Doctor) checkPauses(f *session.Fleet) {
 	for _, recurring := range f.Profile.Pauses {
 		if _, err := watch.PausesFor(f, recurring.Name); err != nil {
-			e := collect.AsError(err)
+			e := session.AsError(err)
 			d.AddSetting(model.Step{Name: "pauses", Status: model.Warn, Message: recurring.String() + " pauses nothing: " + e.Message, Hint: e.Hint})
 		}
 	}
 }
 
 // checkHistory reports a history that does not keep the stacks that calls have seen.
-func (d *Doctor) checkHistory(s *collect.Session) {
-	if err := collect.CheckStackHistory(s); err != nil {
+func (d *Doctor) checkHistory(s *session.Session) {
+	if err := containerhistory.Check(s); err != nil {
 		d.AddSetting(model.Step{
 			Name:    "history",
 			Status:  model.Warn,
@@ -52,7 +54,7 @@ func (d *Doctor) checkHistory(s *collect.Session) {
 }
 
 // checkAcceptances reports accepted findings that no longer occur.
-func (d *Doctor) checkAcceptances(s *collect.Session) {
+func (d *Doctor) checkAcceptances(s *session.Session) {
 	if s.History == "" {
 		return
 	}
@@ -96,12 +98,12 @@ func (d *Doctor) addUnchecked(setting string, err error) {
 	d.AddSetting(model.Step{
 		Name:    setting,
 		Status:  model.Warn,
-		Message: "the entries could not be checked: " + collect.AsError(err).Message,
+		Message: "the entries could not be checked: " + session.AsError(err).Message,
 	})
 }
 
 // checkMembers reports the cluster members that the profile lacks.
-func (d *Doctor) checkMembers(s *collect.Session) {
+func (d *Doctor) checkMembers(s *session.Session) {
 	inv, err := collect.ReadInventoryIfAny(s, 0)
 	if err != nil {
 		return // each node has its own error

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
 	"pvelens/tools/history"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 )
@@ -26,7 +26,7 @@ func TestRecurringPausesJoinTheStoredOnes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &collect.Fleet{Backend: &collect.Backend{Profile: cfg.Profiles["a"], History: dir, Now: func() time.Time { return now }}}
+	f := &session.Fleet{Backend: &session.Backend{Profile: cfg.Profiles["a"], History: dir, Now: func() time.Time { return now }}}
 	expect := func(hour, minute int, want ...string) []history.Pause {
 		t.Helper()
 		now = time.Date(2026, 1, 7, hour, minute, 0, 0, time.Local).UTC()

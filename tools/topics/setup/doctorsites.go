@@ -7,6 +7,8 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
@@ -15,6 +17,7 @@ import (
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -32,11 +35,11 @@ type probeTarget struct {
 }
 
 // listTargets also reports the profile's sites that lead nowhere. It sends no probe.
-func (d *Doctor) listTargets(s *collect.Session) {
+func (d *Doctor) listTargets(s *session.Session) {
 	if !s.Profile.Probe && len(s.Profile.Devices) > 0 {
 		d.AddSetting(model.Step{Name: "devices", Status: model.Warn, Message: "they are not watched, because probing is off", Hint: "pvelens init --probe"})
 	}
-	if !collect.AreProbesOn(s) && len(s.Profile.Sites) == 0 {
+	if !probes.AreOn(s) && len(s.Profile.Sites) == 0 {
 		return
 	}
 	s.Whole = true
@@ -45,14 +48,14 @@ func (d *Doctor) listTargets(s *collect.Session) {
 		d.addUnchecked("sites", err)
 		return
 	}
-	inv = cmp.Or(inv, &collect.Inventory{})
+	inv = cmp.Or(inv, &inventory.Inventory{})
 	hosts := survey.All(s, inv, survey.Runtimes(s, inv))
 	for _, r := range sites.Listed(s, hosts) {
 		if u := r.Upstreams[0]; u.Subject == "" {
 			d.AddSetting(model.Step{Name: "sites", Status: model.Warn, Message: u.Host + " does not name exactly one machine", Hint: "give the guest's VMID, name or address"})
 		}
 	}
-	if !collect.AreProbesOn(s) {
+	if !probes.AreOn(s) {
 		return
 	}
 	for _, h := range sites.Survey(s.Isolated(), inv, hosts, nil) {

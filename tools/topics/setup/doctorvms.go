@@ -8,9 +8,12 @@ import (
 	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/desktop"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -41,25 +44,25 @@ type vmCheckup struct {
 }
 
 // checkVMs covers the VMs that run, and those that the profile lists.
-func (d *Doctor) checkVMs(s *collect.Session) {
+func (d *Doctor) checkVMs(s *session.Session) {
 	if !toolkit.AllowsGuests(s) {
 		if len(s.Profile.VMs) > 0 {
 			d.AddSetting(model.Step{Name: "vms", Status: model.Warn, Message: "they are not used, because the access level excludes them", Hint: `set allow = "guests"`})
 		}
 		return
 	}
-	inv, err := collect.ReadInventory(s, collect.NeedContainers)
+	inv, err := collect.ReadInventory(s, inventory.NeedContainers)
 	if err != nil {
 		if len(s.Profile.VMs) > 0 {
 			d.addUnchecked("vms", err)
 		}
 		return
 	}
-	vms := show.Only(vmsOf(inv), func(p *collect.Place) bool {
+	vms := show.Only(vmsOf(inv), func(p *inventory.Place) bool {
 		_, isListed := listedVM(s, p)
 		return isListed || p.Status == model.Running
 	})
-	d.VMs = collect.Each(vms, func(p *collect.Place) vmCheckup { return checkVM(s, p, d.entersGuests(p)) })
+	d.VMs = concurrent.Each(vms, func(p *inventory.Place) vmCheckup { return checkVM(s, p, d.entersGuests(p)) })
 	for _, vm := range d.VMs {
 		d.Complete = d.Complete && (&model.Checkup{Steps: vm.Steps}).OK()
 	}
@@ -67,14 +70,14 @@ func (d *Doctor) checkVMs(s *collect.Session) {
 }
 
 // entersGuests reports whether the login to a VM's node may use guest agents.
-func (d *Doctor) entersGuests(p *collect.Place) bool {
+func (d *Doctor) entersGuests(p *inventory.Place) bool {
 	node, err := p.In.At(p.Node)
 	return err == nil && slices.ContainsFunc(d.Nodes, func(c model.Checkup) bool {
 		return c.Name == node.Dest && c.OK() && !slices.ContainsFunc(c.Missing, func(m model.MissingForm) bool { return m.Form == "qemu-docker-ps" })
 	})
 }
 
-func checkVM(s *collect.Session, p *collect.Place, entersGuests bool) vmCheckup {
+func checkVM(s *session.Session, p *inventory.Place, entersGuests bool) vmCheckup {
 	vm, isListed := listedVM(s, p)
 	c := vmCheckup{VMID: p.VMID, Name: p.Name, Cluster: p.Cluster, Route: routeNone, Destination: vm.Destination, Reason: whyNotNow(p)}
 	switch {
@@ -100,7 +103,7 @@ func checkVM(s *collect.Session, p *collect.Place, entersGuests bool) vmCheckup 
 		c.Advice, c.Command = sshAdvice, vmCommand(s, "VMID=USER@HOST")
 	case access.Destination == "", access.Err != nil && isListed:
 	case access.Err != nil: // an entry of docker_hosts promises no more than Docker
-		bad := collect.AsError(access.Err)
+		bad := session.AsError(access.Err)
 		c.Advice = show.CleanError("It would be faster over " + c.Destination + ", but " + show.Join("; ", bad.Message, bad.Hint))
 		if bad.Cause.IsLimit() && c.Route == routeNone {
 			c.Route, c.Reason = routeSSH, ""
@@ -117,7 +120,7 @@ func checkVM(s *collect.Session, p *collect.Place, entersGuests bool) vmCheckup 
 
 const sshAdvice = "A Linux VM is read much faster over its own SSH, and then needs no guest agent:"
 
-func vmCommand(s *collect.Session, entry string) string {
+func vmCommand(s *session.Session, entry string) string {
 	if strings.Contains(entry, "[") { // an IPv6 address, which a shell would take for a pattern
 		entry = desktop.Current.Quote(entry)
 	}
@@ -129,7 +132,7 @@ func vmCommand(s *collect.Session, entry string) string {
 }
 
 // loginSteps reports on an entry of vms, and on its gate.
-func loginSteps(s *collect.Session, vm profiles.VM, access collect.VMAccess) []model.Step {
+func loginSteps(s *session.Session, vm profiles.VM, access session.VMAccess) []model.Step {
 	var c model.Checkup
 	switch {
 	case access.Destination == "":
@@ -147,9 +150,9 @@ func loginSteps(s *collect.Session, vm profiles.VM, access collect.VMAccess) []m
 }
 
 // checkVMKeys reports the keys of vms that do not name exactly one VM.
-func (d *Doctor) checkVMKeys(s *collect.Session, inv *collect.Inventory, vms []*collect.Place) {
+func (d *Doctor) checkVMKeys(s *session.Session, inv *inventory.Inventory, vms []*inventory.Place) {
 	for _, vm := range s.Profile.VMs {
-		named := show.Only(vms, func(p *collect.Place) bool {
+		named := show.Only(vms, func(p *inventory.Place) bool {
 			own, _ := listedVM(s, p)
 			return own == vm
 		})

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/gates"
+	"pvelens/tools/concurrent"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 )
 
@@ -20,16 +22,16 @@ type InstalledGate struct {
 }
 
 // InstalledGates asks each host of a profile for the allowlist of its gate.
-func InstalledGates(ctx context.Context, env *collect.Env, profile string) ([]InstalledGate, error) {
+func InstalledGates(ctx context.Context, env *session.Env, profile string) ([]InstalledGate, error) {
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	s.Tool = "allowlist diff"
-	gatedVMs := slices.DeleteFunc(vmLogins(s), func(e *collect.Entry) bool { return e.VM.Become != string(allowlist.ViaGate) })
-	return collect.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers, gatedVMs), func(e *collect.Entry) InstalledGate {
-		gate, err := collect.ReadGate(s, e)
+	gatedVMs := slices.DeleteFunc(vmLogins(s), func(e *session.Entry) bool { return e.VM.Become != string(allowlist.ViaGate) })
+	return concurrent.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers, gatedVMs), func(e *session.Entry) InstalledGate {
+		gate, err := gates.Read(s, e)
 		return InstalledGate{Host: e.Dest, SHA256: gate.SHA256, Commands: gate.Forms, Err: err}
 	}), nil
 }

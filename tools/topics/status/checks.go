@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -45,7 +45,7 @@ var ChecksTool = toolkit.Define("checks", "List every check and its outcome",
 	"Runs a scan and shows for each check whether it passed, failed, did not apply, was skipped or could not run. "+
 		"Name a check or a finding code to see the outcome for each node or guest.",
 	toolkit.Policy[checksIn, *CheckList]{ForPeople: true, Deep: func(in checksIn) bool { return in.Deep }},
-	func(s *collect.Session, in checksIn) (*CheckList, error) {
+	func(s *session.Session, in checksIn) (*CheckList, error) {
 		wanted, err := checkIDs(in.Check)
 		if err != nil {
 			return nil, err
@@ -88,7 +88,7 @@ func checkIDs(name string) ([]string, error) {
 		return show.Each(scan.ChecksFor(rule.Code), idOf), nil
 	}
 	hint := cmp.Or(show.DidYouMean(name, all), "`pvelens checks` lists them")
-	return nil, collect.Errorf(show.NotFound, "no check named %s", show.ID(name)).WithHint("%s", hint)
+	return nil, session.Errorf(show.NotFound, "no check named %s", show.ID(name)).WithHint("%s", hint)
 }
 
 // checkStates is in order, worst first.

@@ -5,9 +5,10 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -15,11 +16,11 @@ import (
 type configAuditIn struct {
 	toolkit.Common
 	toolkit.Listed
-	MinSeverity string       `json:"min_severity,omitempty" help:"omit less severe findings" enum:"critical,warning,info" default:"info"`
-	Code        string       `json:"code,omitempty" help:"only this finding code, with its explanation" max:"60"`
-	Subject     collect.Text `json:"subject,omitempty" help:"only this guest, node or storage" pos:"true"`
-	Deep        bool         `json:"deep,omitempty" help:"also run the slow checks inside guests"`
-	Checks      bool         `json:"checks,omitempty" help:"also list which checks passed; with code, for whom"`
+	MinSeverity string         `json:"min_severity,omitempty" help:"omit less severe findings" enum:"critical,warning,info" default:"info"`
+	Code        string         `json:"code,omitempty" help:"only this finding code, with its explanation" max:"60"`
+	Subject     inventory.Text `json:"subject,omitempty" help:"only this guest, node or storage" pos:"true"`
+	Deep        bool           `json:"deep,omitempty" help:"also run the slow checks inside guests"`
+	Checks      bool           `json:"checks,omitempty" help:"also list which checks passed; with code, for whom"`
 }
 
 // ConfigAuditTool is the tool config_audit.
@@ -31,7 +32,7 @@ var ConfigAuditTool = toolkit.Define("config_audit", "Run all checks and list th
 		FirstToGo: "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 		Deep:      func(in configAuditIn) bool { return in.Deep || in.Code != "" },
 	},
-	func(s *collect.Session, in configAuditIn) (*judge.Audit, error) {
+	func(s *session.Session, in configAuditIn) (*judge.Audit, error) {
 		filter := judge.AuditFilter{Min: judge.Severity(in.MinSeverity)}
 		var explained *judge.Rule
 		if in.Code != "" {
@@ -40,7 +41,7 @@ var ConfigAuditTool = toolkit.Define("config_audit", "Run all checks and list th
 				return nil, err
 			}
 			if len(scan.ChecksFor(rule.Code)) == 0 {
-				return nil, collect.Errorf(show.InvalidArgument, "a scan never reports %s", rule.Code).WithHint("use plan_node_evacuation. %s", rule.Why)
+				return nil, session.Errorf(show.InvalidArgument, "a scan never reports %s", rule.Code).WithHint("use plan_node_evacuation. %s", rule.Why)
 			}
 			filter.Code = rule.Code
 			rule.Remedy = nil // shared with the catalogue, and Fix says the same
@@ -71,7 +72,7 @@ var ConfigAuditTool = toolkit.Define("config_audit", "Run all checks and list th
 const listCodesHint = "`pvelens explain` lists all codes"
 
 // codesHint says where a session's client finds the finding codes.
-func codesHint(s *collect.Session) string {
+func codesHint(s *session.Session) string {
 	return show.Either(toolkit.ToolCallOf(s) == nil, listCodesHint, "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
 }
 
@@ -94,5 +95,5 @@ func ruleNamed(name, defaultHint string) (judge.Rule, error) {
 			hint = "it is an error code: " + e.Means
 		}
 	}
-	return judge.Rule{}, collect.Errorf(show.InvalidArgument, "no finding has the code %s", show.ID(code)).WithHint("%s", hint)
+	return judge.Rule{}, session.Errorf(show.InvalidArgument, "no finding has the code %s", show.ID(code)).WithHint("%s", hint)
 }

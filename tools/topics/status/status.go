@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/watch"
@@ -23,7 +23,7 @@ var StatusTool = toolkit.Define("status", "Show what needs attention",
 	"Scans the whole profile and lists what needs attention today and this week, each with its cause and the next step. "+
 		"It also says what could not be checked. To diagnose one guest or node, use `pvelens why`.",
 	toolkit.Policy[statusIn, *judge.Status]{ForPeople: true, Deep: func(in statusIn) bool { return in.Deep }},
-	func(s *collect.Session, in statusIn) (*judge.Status, error) {
+	func(s *session.Session, in statusIn) (*judge.Status, error) {
 		s.Deep = in.Deep
 		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
@@ -44,7 +44,7 @@ func mentionHandshakes(status *judge.Status, result *scan.Result) {
 
 // dateOutages says since when the sites of each item are down. A running monitor has the date of their alert.
 // Without one, an earlier probe has a date, but the site may have worked in between.
-func dateOutages(s *collect.Session, status *judge.Status, result *scan.Result) {
+func dateOutages(s *session.Session, status *judge.Status, result *scan.Result) {
 	hasSites := func(n judge.Need) bool { return len(n.Sites) > 0 }
 	if s.Source != "" || result.Plan == nil || !slices.ContainsFunc(status.Needs, hasSites) {
 		return
@@ -75,7 +75,7 @@ func dateOutages(s *collect.Session, status *judge.Status, result *scan.Result) 
 }
 
 // OfScan summarises a scan. Without nodes, the overview is about the backup servers.
-func OfScan(s *collect.Session, result *scan.Result) *judge.Status {
+func OfScan(s *session.Session, result *scan.Result) *judge.Status {
 	status := result.Status(s)
 	mentionHandshakes(status, result)
 	dateOutages(s, status, result)

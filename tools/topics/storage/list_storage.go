@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -75,7 +77,7 @@ func selectStorages(view *column.View, all []model.Storage) []model.Storage {
 }
 
 // ContentCommands are those that show what fills a storage.
-func ContentCommands(s *collect.Session, storage model.Storage) (lines []string) {
+func ContentCommands(s *session.Session, storage model.Storage) (lines []string) {
 	if c := storage.Config; c != nil && c.Type == "zfspool" {
 		lines = append(lines, toolkit.CommandLine(s, "datasets", c.Pool))
 	} else if slices.Contains(storage.Content, "images") || slices.Contains(storage.Content, "rootdir") {
@@ -192,7 +194,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 		"With storage, or content iso or vztmpl, it also lists ISO images and templates. "+
 		"For disks and pools, use storage_health; for growth, usage_history; for its disks and users, get_settings.",
 	toolkit.Policy[listStorageIn, *StorageList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(storageColumns, "storage")},
-	toolkit.With(toolkit.Inventory(collect.NeedCluster|collect.NeedConfigs), func(s *collect.Session, inv *collect.Inventory, in listStorageIn) (*StorageList, error) {
+	toolkit.With(toolkit.Inventory(inventory.NeedCluster|inventory.NeedConfigs), func(s *session.Session, inv *inventory.Inventory, in listStorageIn) (*StorageList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
 			return nil, err
@@ -207,7 +209,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 		var findings []*judge.Finding
 		j := toolkit.JudgeOf(s)
 		for _, c := range clusters {
-			if !c.Has(collect.NeedCluster) {
+			if !c.Has(inventory.NeedCluster) {
 				continue
 			}
 			offlineStoragesOf(s, c, at.Wants)
@@ -229,7 +231,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 			out.Totals = model.TotalsOf(rows)
 		}
 		if in.Storage != "" && len(rows) == 0 && !out.view.Filters() {
-			return nil, collect.Errorf(show.NotFound, "storage %s does not match the other filters", in.Storage).WithHint("omit node and content")
+			return nil, session.Errorf(show.NotFound, "storage %s does not match the other filters", in.Storage).WithHint("omit node and content")
 		}
 		if in.Storage != "" && len(rows) > 0 {
 			out.contentCommands = ContentCommands(s, rows[0])
@@ -245,14 +247,14 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 	}))
 
 // offlineStorages says that a part is unknown because nodes are not seen.
-func offlineStoragesOf(s *collect.Session, c *collect.Cluster, wanted func(node string) bool) {
+func offlineStoragesOf(s *session.Session, c *inventory.Cluster, wanted func(node string) bool) {
 	if !model.Quorate(c.State) {
-		collect.MissOfflineNodes(s, c, "")
+		inventory.MissOfflineNodes(s, c, "")
 		return
 	}
 	for _, n := range c.Nodes() {
 		if wanted(n) && model.Offline(c.State, n) {
-			s.Miss(n, collect.NodeOffline(n))
+			s.Miss(n, session.NodeOffline(n))
 		}
 	}
 }
@@ -262,6 +264,6 @@ func offlineStoragesOf(s *collect.Session, c *collect.Cluster, wanted func(node 
 var Space = []string{model.ComponentThin, model.ComponentFilesystem}
 
 // ViewOf reads what the checks of a cluster's storages need.
-func ViewOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster, wanted func(node string) bool, kinds ...string) judge.StorageView {
-	return judge.StorageView(collect.ReadStorages(s, inv, c, wanted, kinds...))
+func ViewOf(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster, wanted func(node string) bool, kinds ...string) judge.StorageView {
+	return judge.StorageView(storages.Read(s, inv, c, wanted, kinds...))
 }

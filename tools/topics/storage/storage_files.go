@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -30,7 +33,7 @@ func (q FileQuery) mayRead(st parse.StorageConfig) bool {
 }
 
 // AddFiles lists the active storages among rows, which belong to one cluster.
-func AddFiles(s *collect.Session, c *collect.Cluster, rows []model.Storage, q FileQuery, to *model.StorageFiles) {
+func AddFiles(s *session.Session, c *inventory.Cluster, rows []model.Storage, q FileQuery, to *model.StorageFiles) {
 	var storages []model.Storage
 	for _, r := range rows {
 		holdsFiles := slices.ContainsFunc(templateContent, func(content string) bool { return q.wants(r, content) })
@@ -44,7 +47,7 @@ func AddFiles(s *collect.Session, c *collect.Cluster, rows []model.Storage, q Fi
 			storages[same] = r
 		}
 	}
-	for _, listed := range collect.Each(storages, func(r model.Storage) model.StorageFiles { return filesOf(s, c, r, q) }) {
+	for _, listed := range concurrent.Each(storages, func(r model.Storage) model.StorageFiles { return filesOf(s, c, r, q) }) {
 		if listed.Files != nil && to.Files == nil {
 			to.Files = []model.StorageFile{}
 		}
@@ -53,7 +56,7 @@ func AddFiles(s *collect.Session, c *collect.Cluster, rows []model.Storage, q Fi
 	}
 }
 
-func filesOf(s *collect.Session, c *collect.Cluster, r model.Storage, q FileQuery) model.StorageFiles {
+func filesOf(s *session.Session, c *inventory.Cluster, r model.Storage, q FileQuery) model.StorageFiles {
 	node := show.If(!r.Shared, r.Node)
 	notListed := func(reason string) model.StorageFiles {
 		hint := show.If(!q.requested, "; ask for this storage by name")
@@ -62,12 +65,12 @@ func filesOf(s *collect.Session, c *collect.Cluster, r model.Storage, q FileQuer
 	if !q.mayRead(*r.Config) {
 		return notListed("listing it could wake a disk")
 	}
-	found, err := collect.ReadTemplateFiles(s, c, r.Node, *r.Config, q.requested)
+	found, err := storages.ReadTemplateFiles(s, c, r.Node, *r.Config, q.requested)
 	if err != nil {
 		if q.requested {
-			s.Miss(r.Node, collect.Wrapf(err, "the files of storage %s", show.ID(r.Storage)))
+			s.Miss(r.Node, session.Wrapf(err, "the files of storage %s", show.ID(r.Storage)))
 		}
-		return notListed(collect.AsError(err).Message)
+		return notListed(session.AsError(err).Message)
 	}
 	files := []model.StorageFile{}
 	for _, f := range found {

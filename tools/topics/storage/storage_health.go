@@ -5,10 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/backupdata"
+	"pvelens/tools/collect/ceph"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -126,8 +132,8 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
 	toolkit.Policy[storageHealthIn, *StorageHealth]{MaxBytes: toolkit.MaxConcise},
-	func(s *collect.Session, in storageHealthIn) (*StorageHealth, error) {
-		hosts, err := lookup.ChooseHosts(s, collect.NeedCluster|collect.NeedConfigs, in.Node)
+	func(s *session.Session, in storageHealthIn) (*StorageHealth, error) {
+		hosts, err := lookup.ChooseHosts(s, inventory.NeedCluster|inventory.NeedConfigs, in.Node)
 		if err != nil {
 			return nil, err
 		}
@@ -137,8 +143,8 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 			return nil, err
 		}
 		all := in.Kind == ""
-		rows := slices.Concat(collect.Each(clusters, func(c *collect.Cluster) (rows []judge.StorageComponent) {
-			collect.MissOfflineNodes(s, c, in.Node)
+		rows := slices.Concat(concurrent.Each(clusters, func(c *inventory.Cluster) (rows []judge.StorageComponent) {
+			inventory.MissOfflineNodes(s, c, in.Node)
 			v := ViewOf(s, inv, c, at.Wants, show.Either(all, allComponents, []string{in.Kind})...)
 			// A pool that was not imported is in no list of pools, and a share in none of filesystems.
 			rows = show.Only(toolkit.JudgeOf(s).TroubledStorages(v), func(r judge.StorageComponent) bool { return all || r.Kind == in.Kind })
@@ -149,10 +155,10 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 			AddSerials(s, c, rows)
 			return rows
 		})...)
-		rows = append(rows, slices.Concat(lookup.FromBackupServers(s, hosts, func(s *collect.Session, e *collect.Entry) []judge.StorageComponent {
+		rows = append(rows, slices.Concat(lookup.FromBackupServers(s, hosts, func(s *session.Session, e *session.Entry) []judge.StorageComponent {
 			rows := BackupServerComponents(s, e, in.Kind)
 			if all || in.Kind == model.ComponentStorage {
-				rows = append(rows, toolkit.JudgeOf(s).UnavailableDatastores(collect.ReadDatastoreMounts(s, e))...)
+				rows = append(rows, toolkit.JudgeOf(s).UnavailableDatastores(backupdata.ReadDatastoreMounts(s, e))...)
 			}
 			return rows
 		})...)...)
@@ -185,8 +191,8 @@ var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool he
 var allComponents = []string{model.ComponentZPool, model.ComponentThin, model.ComponentDisk, model.ComponentFilesystem}
 
 // cephOf judges the cluster's own Ceph, where it has one.
-func cephOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) []judge.StorageComponent {
-	node, h := collect.ReadCephWithOSDs(s, c)
+func cephOf(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster) []judge.StorageComponent {
+	node, h := ceph.ReadHealthWithOSDs(s, c)
 	switch {
 	case h.Ok:
 		return []judge.StorageComponent{toolkit.JudgeOf(s).Ceph(inv.Label(c), node, *h.Value)}
@@ -197,35 +203,35 @@ func cephOf(s *collect.Session, inv *collect.Inventory, c *collect.Cluster) []ju
 }
 
 // BackupServerComponents returns the disks, pools and filesystems, or only those of one kind.
-func BackupServerComponents(s *collect.Session, e *collect.Entry, kind string) []judge.StorageComponent {
+func BackupServerComponents(s *session.Session, e *session.Entry, kind string) []judge.StorageComponent {
 	kinds := show.Only([]string{model.ComponentZPool, model.ComponentDisk, model.ComponentFilesystem}, func(k string) bool { return kind == "" || k == kind })
 	if len(kinds) == 0 {
 		return nil
 	}
-	sites := map[string]model.StorageSite{model.HostName(e.Dest): collect.ReadHostStorage(s, e, kinds...)}
+	sites := map[string]model.StorageSite{model.HostName(e.Dest): storages.ReadHost(s, e, kinds...)}
 	rows := toolkit.JudgeOf(s).StorageComponents(judge.StorageView{Now: s.Judged, Sites: sites})
 	for i, row := range rows {
 		if row.Kind == model.ComponentDisk || row.BlamesDisk() {
-			rows[i].AddSerials(collect.ReadDiskSerials(s, e))
+			rows[i].AddSerials(nodestatus.ReadDiskSerials(s, e))
 		}
 	}
 	return rows
 }
 
 // AddSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
-func AddSerials(s *collect.Session, c *collect.Cluster, rows []judge.StorageComponent) {
+func AddSerials(s *session.Session, c *inventory.Cluster, rows []judge.StorageComponent) {
 	var nodes []string
 	for _, r := range rows {
 		if r.Kind == model.ComponentDisk || r.BlamesDisk() {
 			nodes = show.AppendOnce(nodes, r.Node)
 		}
 	}
-	serials := collect.By(nodes, func(node string) []parse.DiskSerial {
+	serials := concurrent.By(nodes, func(node string) []parse.DiskSerial {
 		e, err := c.At(node)
 		if err != nil {
 			return nil
 		}
-		return collect.ReadDiskSerials(s, e)
+		return nodestatus.ReadDiskSerials(s, e)
 	})
 	for i, r := range rows {
 		rows[i].AddSerials(serials[r.Node])

@@ -3,11 +3,14 @@ package updates
 import (
 	"cmp"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/nodestatus"
 	"pvelens/tools/collect/pvesettings"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/imageupdates"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -39,9 +42,9 @@ func (l *UpdatesList) rowNoun() string { return show.Either(l.withGuests, "nodes
 type pendingUpdatesIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Node   string       `json:"node,omitempty" help:"one node or host" pos:"true"`
-	Guests bool         `json:"guests,omitempty" help:"also check APT in guests; takes seconds for each"`
-	Guest  collect.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
+	Node   string         `json:"node,omitempty" help:"one node or host" pos:"true"`
+	Guests bool           `json:"guests,omitempty" help:"also check APT in guests; takes seconds for each"`
+	Guest  inventory.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
 }
 
 // UpdatesOptions holds what only the command line can choose. They are no arguments, so that no
@@ -70,16 +73,16 @@ func UpdatesTool(options *UpdatesOptions) toolkit.Tool {
 			ReadsOnlyItsPage: func(in pendingUpdatesIn) bool { return in.Guests },
 			MoreRows:         func(l *UpdatesList) int { return toolkit.SizeOf(l.Report) }, // containers must not crowd out the findings about nodes
 		},
-		func(s *collect.Session, in pendingUpdatesIn) (*UpdatesList, error) {
+		func(s *session.Session, in pendingUpdatesIn) (*UpdatesList, error) {
 			list, err := listUpdates(s, in, *options)
-			if err != nil && in.Node != "" && in.Guest == "" && collect.AsError(err).Code == show.NotFound {
+			if err != nil && in.Node != "" && in.Guest == "" && session.AsError(err).Code == show.NotFound {
 				return nil, cmp.Or(stackIsNoMachine(s.Isolated(), in.Node), err)
 			}
 			return list, err
 		})
 }
 
-func listUpdates(s *collect.Session, in pendingUpdatesIn, options UpdatesOptions) (*UpdatesList, error) {
+func listUpdates(s *session.Session, in pendingUpdatesIn, options UpdatesOptions) (*UpdatesList, error) {
 	out := &UpdatesList{Items: []model.NodeUpdates{}}
 	out.Findings = judge.Findings()
 	if places := onlyDockerHosts(s, in); places != nil {
@@ -87,12 +90,12 @@ func listUpdates(s *collect.Session, in pendingUpdatesIn, options UpdatesOptions
 		return out, nil
 	}
 	// Telling whether a Docker host is a guest needs more than the configurations.
-	hosts, err := lookup.ChooseHosts(s, show.Either(len(s.Dockers) > 0, collect.NeedContainers, collect.NeedConfigs), in.Node)
+	hosts, err := lookup.ChooseHosts(s, show.Either(len(s.Dockers) > 0, inventory.NeedContainers, inventory.NeedConfigs), in.Node)
 	if err != nil {
 		return nil, err
 	}
 	if in.Guest == "" && lookup.NamesOnlyAGuest(hosts.Inv, hosts.Node) {
-		in.Guest, hosts.Node = collect.Text(in.Node), ""
+		in.Guest, hosts.Node = inventory.Text(in.Node), ""
 	}
 	out.withGuests = in.Guests || in.Guest != ""
 	out.isSummary = options.Summary && in.Guest == "" && in.Node == "" && !s.Detailed
@@ -104,7 +107,7 @@ func listUpdates(s *collect.Session, in pendingUpdatesIn, options UpdatesOptions
 	if err != nil {
 		return nil, err
 	}
-	collect.Together(
+	concurrent.Together(
 		func() { out.Report = imageUpdates(forImages, imagePlaces(forImages, hosts, guests, in), in, options) },
 		func() {
 			var rows []model.NodeUpdates
@@ -132,15 +135,15 @@ func listUpdates(s *collect.Session, in pendingUpdatesIn, options UpdatesOptions
 
 // updatesPage returns the requested page of the nodes followed by the guests. Only the guests on
 // that page are entered.
-func updatesPage(s, forGuests *collect.Session, nodes []model.NodeUpdates, guests []*collect.Place, in pendingUpdatesIn) ([]model.NodeUpdates, show.Page) {
+func updatesPage(s, forGuests *session.Session, nodes []model.NodeUpdates, guests []*inventory.Place, in pendingUpdatesIn) ([]model.NodeUpdates, show.Page) {
 	_, page := show.Cut(make([]struct{}, len(nodes)+len(guests)), in.Offset, in.Limit)
 	rows, _ := show.Cut(nodes, in.Offset, in.Limit)
 	guests, _ = show.Cut(guests, in.Offset-len(nodes), page.Returned-len(rows))
 	return append(rows, updatesOfGuests(s, forGuests, guests, in.Guest != "")...), page
 }
 
-func updatesOfHosts(s *collect.Session, hosts lookup.HostChoice) ([]model.NodeUpdates, []judge.Finding, error) {
-	sites, err := collect.ChooseSites(s, hosts.Inv, hosts.Node)
+func updatesOfHosts(s *session.Session, hosts lookup.HostChoice) ([]model.NodeUpdates, []judge.Finding, error) {
+	sites, err := inventory.ChooseSites(s, hosts.Inv, hosts.Node)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -148,14 +151,14 @@ func updatesOfHosts(s *collect.Session, hosts lookup.HostChoice) ([]model.NodeUp
 	var findings []*judge.Finding
 	var nodes, servers []model.UpdateFacts
 	var sources [][]string
-	collect.Together(
+	concurrent.Together(
 		func() {
-			sources = collect.Each(sites, func(at collect.Site) []string { return pvesettings.EnabledRepositories(s, at) })
+			sources = concurrent.Each(sites, func(at inventory.Site) []string { return pvesettings.EnabledRepositories(s, at) })
 		},
 		func() {
-			nodes = collect.Each(sites, func(at collect.Site) model.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.Inv, at) })
+			nodes = concurrent.Each(sites, func(at inventory.Site) model.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.Inv, at) })
 		},
-		func() { servers = lookup.FromBackupServers(s, hosts, collect.ReadBackupServerUpdates) },
+		func() { servers = lookup.FromBackupServers(s, hosts, nodestatus.ReadBackupServerUpdates) },
 	)
 	for i, v := range append(nodes, servers...) {
 		row, found := toolkit.JudgeOf(s).NodeUpdatesOf(v)

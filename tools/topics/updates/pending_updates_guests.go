@@ -7,25 +7,26 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestupdates"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
 )
 
-func guestsToCheck(s *collect.Session, hosts lookup.HostChoice, in pendingUpdatesIn) ([]*collect.Place, error) {
+func guestsToCheck(s *session.Session, hosts lookup.HostChoice, in pendingUpdatesIn) ([]*inventory.Place, error) {
 	if !in.Guests && in.Guest == "" {
 		return nil, nil
 	}
 	places, err := lookup.Guests(s, hosts.Inv, in.Guest, hosts.Node)
-	return slices.DeleteFunc(places, func(p *collect.Place) bool { return p.Template && in.Guest == "" }), err
+	return slices.DeleteFunc(places, func(p *inventory.Place) bool { return p.Template && in.Guest == "" }), err
 }
 
 // updatesOfGuests names the packages only for a guest that was named, or in a detailed result.
 // What cannot be read is reported to view.
-func updatesOfGuests(s, view *collect.Session, guests []*collect.Place, named bool) []model.NodeUpdates {
+func updatesOfGuests(s, view *session.Session, guests []*inventory.Place, named bool) []model.NodeUpdates {
 	count := s.Counter(len(guests))
 	rows := guestupdates.Rows(view, toolkit.JudgeOf(s), guests, func() { count("reading the package lists of guests") })
 	for i := range rows {

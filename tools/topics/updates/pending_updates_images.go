@@ -4,8 +4,11 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/imagecheck"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model/imageupdates"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
@@ -13,16 +16,16 @@ import (
 )
 
 // onlyDockerHosts returns nil if the call is about a machine whose packages can be read.
-func onlyDockerHosts(s *collect.Session, in pendingUpdatesIn) []*collect.DockerPlace {
+func onlyDockerHosts(s *session.Session, in pendingUpdatesIn) []*docker.DockerPlace {
 	if in.Guest != "" || len(s.Dockers) == 0 || lookup.BackupServerNamed(s, in.Node) != nil {
 		return nil
 	}
 	if len(s.Nodes)+len(s.BackupServers) > 0 {
-		if !slices.ContainsFunc(s.Dockers, func(e *collect.Entry) bool { return e.IsNamed(in.Node) }) {
+		if !slices.ContainsFunc(s.Dockers, func(e *session.Entry) bool { return e.IsNamed(in.Node) }) {
 			return nil
 		}
-		if inv, err := collect.ReadInventory(s.Isolated(), collect.NeedContainers); err == nil {
-			if _, err := lookup.MachineNamed(inv, collect.Text(in.Node)); err == nil {
+		if inv, err := collect.ReadInventory(s.Isolated(), inventory.NeedContainers); err == nil {
+			if _, err := lookup.MachineNamed(inv, inventory.Text(in.Node)); err == nil {
 				return nil
 			}
 		}
@@ -32,12 +35,12 @@ func onlyDockerHosts(s *collect.Session, in pendingUpdatesIn) []*collect.DockerP
 }
 
 // imagePlaces returns the named guest, the named host with its guests, or every machine.
-func imagePlaces(s *collect.Session, hosts lookup.HostChoice, guests []*collect.Place, in pendingUpdatesIn) []*collect.DockerPlace {
+func imagePlaces(s *session.Session, hosts lookup.HostChoice, guests []*inventory.Place, in pendingUpdatesIn) []*docker.DockerPlace {
 	if in.Guest != "" {
-		return show.Each(guests, collect.NewDockerPlace)
+		return show.Each(guests, docker.NewDockerPlace)
 	}
 	at, clusters, _ := hosts.Inv.Narrow(hosts.Node) // updatesOfHosts reports an unknown node
-	return show.Only(collect.AllDockerPlaces(s.Isolated(), hosts.Inv), func(p *collect.DockerPlace) bool {
+	return show.Only(docker.AllPlaces(s.Isolated(), hosts.Inv), func(p *docker.DockerPlace) bool {
 		if p.Guest == nil {
 			return in.Node == "" || p.Entry.IsNamed(in.Node)
 		}
@@ -46,7 +49,7 @@ func imagePlaces(s *collect.Session, hosts lookup.HostChoice, guests []*collect.
 }
 
 // imageUpdates reads nothing for a call that wants only rows of packages.
-func imageUpdates(s *collect.Session, places []*collect.DockerPlace, in pendingUpdatesIn, options UpdatesOptions) imageupdates.Report {
+func imageUpdates(s *session.Session, places []*docker.DockerPlace, in pendingUpdatesIn, options UpdatesOptions) imageupdates.Report {
 	if in.Offset > 0 || s.Fields != nil {
 		return imageupdates.Report{}
 	}
@@ -58,16 +61,16 @@ func imageUpdates(s *collect.Session, places []*collect.DockerPlace, in pendingU
 }
 
 // reportFailures leaves out known limits, such as a VM without an agent.
-func reportFailures(s *collect.Session, gaps []show.Problem) {
+func reportFailures(s *session.Session, gaps []show.Problem) {
 	for _, gap := range gaps {
 		if !gap.Cause.IsLimit() && gap.Code != show.Unsupported {
-			s.Miss(gap.Node, new(collect.Error(gap)))
+			s.Miss(gap.Node, new(session.Error(gap)))
 		}
 	}
 }
 
 // stackIsNoMachine says where the stack or container with a name runs. It returns nil if there is none.
-func stackIsNoMachine(s *collect.Session, name string) error {
+func stackIsNoMachine(s *session.Session, name string) error {
 	places, _, _ := collect.FindDockerPlaces(s, "", "") // the caller has an error of its own
 	all := containers.ContainersIn(containers.AskRuntimes(s, places))
 	var machines []string
@@ -77,6 +80,6 @@ func stackIsNoMachine(s *collect.Session, name string) error {
 	if machines == nil {
 		return nil
 	}
-	return collect.Errorf(show.NotFound, "%s is a stack or container in %s", show.ID(name), show.Few(machines)).
+	return session.Errorf(show.NotFound, "%s is a stack or container in %s", show.ID(name), show.Few(machines)).
 		WithHint("updates are listed by node, guest or host, so name that instead")
 }

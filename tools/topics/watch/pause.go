@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"pvelens/profiles"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/lookup"
 	"pvelens/tools/userinput"
@@ -24,7 +25,7 @@ import (
 
 // PausesInForce returns the stored pauses, and the profile's recurring ones that are active now. What
 // cannot be read or names nothing is left out, so that alerts are sent.
-func PausesInForce(f *collect.Fleet) []history.Pause {
+func PausesInForce(f *session.Fleet) []history.Pause {
 	now := f.Now()
 	all, _ := history.Folder(f.History).Pauses(now)
 	for _, recurring := range f.Profile.Pauses {
@@ -36,8 +37,8 @@ func PausesInForce(f *collect.Fleet) []history.Pause {
 }
 
 // renamePauses gives the stored pauses their current places, because their readers have no inventory.
-func renamePauses(s *collect.Session) {
-	folder, renames := history.Folder(s.History), collect.LastInventory(s).FormerNames()
+func renamePauses(s *session.Session) {
+	folder, renames := history.Folder(s.History), inventory.Last(s).FormerNames()
 	stored, _ := folder.Pauses(s.Now()) // pause reports a damaged file
 	if !slices.ContainsFunc(stored, func(p history.Pause) bool { return renames.Current(p.Place) != p.Place }) {
 		return
@@ -70,7 +71,7 @@ type pauseWindow struct {
 }
 
 // of tries an unknown name again in each round of probes, since the first scan may still be running.
-func (c *windowCache) of(f *collect.Fleet, recurring profiles.Pause, until time.Time) []history.Pause {
+func (c *windowCache) of(f *session.Fleet, recurring profiles.Pause, until time.Time) []history.Pause {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := windowKey{f.History, recurring}
@@ -87,13 +88,13 @@ func (c *windowCache) of(f *collect.Fleet, recurring profiles.Pause, until time.
 
 // PausesFor returns a pause, without its end, for each site or for the one machine that a name means.
 // An empty name means everything. It uses what watch has stored, and connects to nothing.
-func PausesFor(f *collect.Fleet, name string) ([]history.Pause, error) {
+func PausesFor(f *session.Fleet, name string) ([]history.Pause, error) {
 	if name == "" {
 		return []history.Pause{{Label: "everything"}}, nil
 	}
 	board, err := sitelog.Read(f.History)
 	if err != nil {
-		return nil, collect.Errorf(show.Config, "%s", err)
+		return nil, session.Errorf(show.Config, "%s", err)
 	}
 	var sites, shortened []history.Pause
 	var names []string
@@ -119,20 +120,20 @@ func PausesFor(f *collect.Fleet, name string) ([]history.Pause, error) {
 	case len(machines) == 1:
 		return machines, nil
 	case len(machines) > 1:
-		return nil, collect.Ambiguous(name, show.Each(machines, func(p history.Pause) show.Choice {
+		return nil, inventory.Ambiguous(name, show.Each(machines, func(p history.Pause) show.Choice {
 			return show.Choice{Kind: userinput.Kind(model.ThingOf(p.Place).Kind), Argument: p.Place, Label: p.Label}
 		})...)
 	case len(shortened) > 0:
 		return shortened, nil
 	case len(names)+len(machineNames) == 0:
-		return nil, collect.Errorf(show.NotFound, "no site or guest is known yet").WithHint("run pvelens watch once, or pause everything")
+		return nil, session.Errorf(show.NotFound, "no site or guest is known yet").WithHint("run pvelens watch once, or pause everything")
 	}
 	hint := "pvelens services lists the sites, and pvelens guests the guests"
 	if f.Source != "" {
 		hint = "the demo and recordings store no sites, so name a guest or a node"
 	}
 	hint = cmp.Or(show.DidYouMean(name, append(names, machineNames...)), hint)
-	return nil, collect.Errorf(show.NotFound, "no site, guest or node is called %s", show.Quote(name)).WithHint("%s", hint)
+	return nil, session.Errorf(show.NotFound, "no site, guest or node is called %s", show.Quote(name)).WithHint("%s", hint)
 }
 
 // machinesNamed searches the last scan that read any. It also returns the names of all.
@@ -157,7 +158,7 @@ func machinesNamed(folder history.Folder, name string) (found []history.Pause, n
 		}
 		names = append(names, own)
 		isHost := slices.ContainsFunc(renames.AsHost(place), func(subject string) bool {
-			host := collect.Entry{Dest: model.ThingOf(subject).Name}
+			host := session.Entry{Dest: model.ThingOf(subject).Name}
 			return host.IsNamed(strings.TrimPrefix(name, lookup.HostPrefix))
 		})
 		if isHost || strings.EqualFold(name, own) || name == place || thing.Kind == "guest" && strconv.Itoa(guest.VMID) == thing.Name {

@@ -4,21 +4,21 @@ import (
 	"encoding/json"
 	"sync"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
 // Timelines gives a server the stored states and outages of each profile's sites. It asks no node.
 type Timelines struct {
-	env     *collect.Env
-	readers sync.Map // a *sitelog.Reader for each *collect.Fleet
+	env     *session.Env
+	readers sync.Map // a *sitelog.Reader for each *session.Fleet
 }
 
 // NewTimelines reads the profiles of env.
-func NewTimelines(env *collect.Env) *Timelines { return &Timelines{env: env} }
+func NewTimelines(env *session.Env) *Timelines { return &Timelines{env: env} }
 
 // Of returns the timeline of a profile, which is empty after an error or if the profile cannot be opened.
 func (t *Timelines) Of(profile string) (timeline.View, error) {
@@ -30,7 +30,7 @@ func (t *Timelines) Of(profile string) (timeline.View, error) {
 	return readTimeline(f, reader.(*sitelog.Reader))
 }
 
-func readTimeline(f *collect.Fleet, reader *sitelog.Reader) (timeline.View, error) {
+func readTimeline(f *session.Fleet, reader *sitelog.Reader) (timeline.View, error) {
 	view := timeline.View{Now: f.Now()}
 	if f.Timeline != nil {
 		err := json.Unmarshal(f.Timeline(), &view.Board)
@@ -44,10 +44,10 @@ func readTimeline(f *collect.Fleet, reader *sitelog.Reader) (timeline.View, erro
 }
 
 // TimelineOf returns an empty timeline, and records the problem, if the stored one cannot be read.
-func TimelineOf(s *collect.Session) timeline.View {
+func TimelineOf(s *session.Session) timeline.View {
 	view, err := readTimeline(s.Fleet, new(sitelog.Reader))
 	if err != nil {
-		s.Miss("", collect.Errorf(show.Config, "the outages of sites cannot be read: %v", err))
+		s.Miss("", session.Errorf(show.Config, "the outages of sites cannot be read: %v", err))
 	}
 	return view
 }

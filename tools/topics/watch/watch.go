@@ -12,8 +12,9 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/gates"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/history"
@@ -22,6 +23,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/places"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -46,7 +48,7 @@ var WatchTool = toolkit.Define(watchName, "Scan and report what changed since th
 	watchPolicy,
 	watchScan)
 
-func watchScan(s *collect.Session, in watchIn) (*history.Look, error) {
+func watchScan(s *session.Session, in watchIn) (*history.Look, error) {
 	run, err := runChecksForAlerts(s, in.Deep)
 	if err != nil {
 		return nil, err
@@ -65,7 +67,7 @@ type checkRun struct {
 }
 
 // runChecksForAlerts turns a failure to reach any node into findings.
-func runChecksForAlerts(s *collect.Session, deep bool) (*checkRun, error) {
+func runChecksForAlerts(s *session.Session, deep bool) (*checkRun, error) {
 	s.Deep = deep
 	s.TraceReads()
 	j := toolkit.JudgeOf(s)
@@ -77,7 +79,7 @@ func runChecksForAlerts(s *collect.Session, deep bool) (*checkRun, error) {
 			return nil, err
 		}
 		s.Miss("", err)
-		result = &scan.Result{Inv: &collect.Inventory{}}
+		result = &scan.Result{Inv: &inventory.Inventory{}}
 	}
 	renamePauses(s)
 	hosts := destinationsOf(s, result.Inv)
@@ -97,11 +99,11 @@ func runChecksForAlerts(s *collect.Session, deep bool) (*checkRun, error) {
 }
 
 // addRefusals makes one finding of each cause, however many hosts and checks it affects.
-func (result *checkRun) addRefusals(s *collect.Session, j judge.Judge) {
+func (result *checkRun) addRefusals(s *session.Session, j judge.Judge) {
 	refusals := s.Refusals()
 	for cause, code := range judge.RefusalCodes {
-		if refusal := model.Find(refusals, func(r collect.Refusal) bool { return r.Cause == cause }); refusal == nil {
-			result.upToDate[code] = collect.FindUpToDate(s, cause)
+		if refusal := model.Find(refusals, func(r session.Refusal) bool { return r.Cause == cause }); refusal == nil {
+			result.upToDate[code] = gates.FindUpToDate(s, cause)
 		}
 	}
 	for _, refusal := range refusals {
@@ -131,7 +133,7 @@ func (result *checkRun) observeRefusals(o *history.Observation) {
 }
 
 // look ends the session's reading. It also returns what the scan has examined.
-func (result *checkRun) look(s *collect.Session) (*history.Look, history.Observation) {
+func (result *checkRun) look(s *session.Session) (*history.Look, history.Observation) {
 	rebuiltAt := baseline.RebuiltAt(s)
 	interrupted, shutdowns := result.Work.Interrupted(), result.Work.Shutdowns()
 	s.DropCache() // makes room for the facts
@@ -171,13 +173,13 @@ func (result *checkRun) look(s *collect.Session) (*history.Look, history.Observa
 // IsOutage reports whether a failure to read any cluster lies with the nodes, and not with the
 // profile or the caller.
 func IsOutage(err error) bool {
-	code := collect.AsError(err).Code
+	code := session.AsError(err).Code
 	return code != show.Config && code != show.Cancelled
 }
 
 // leftNetwork returns a finding if a scan failed because this computer is elsewhere, or nil.
-func leftNetwork(s *collect.Session, j judge.Judge, scanErr error) *judge.Finding {
-	if scanErr == nil || slices.ContainsFunc(s.Nodes, func(e *collect.Entry) bool { return !collect.IsDown(s, e) }) {
+func leftNetwork(s *session.Session, j judge.Judge, scanErr error) *judge.Finding {
+	if scanErr == nil || slices.ContainsFunc(s.Nodes, func(e *session.Entry) bool { return !inventory.IsDown(s, e) }) {
 		return nil
 	}
 	if place, isAway := sitecheck.Away(s); isAway {
@@ -187,8 +189,8 @@ func leftNetwork(s *collect.Session, j judge.Judge, scanErr error) *judge.Findin
 }
 
 // outageFindings reports each node that has no critical finding yet, when no cluster could be read.
-func outageFindings(s *collect.Session, j judge.Judge, found []judge.Finding) []judge.Finding {
-	answering := collect.NodesWithoutClusterFS(s)
+func outageFindings(s *session.Session, j judge.Judge, found []judge.Finding) []judge.Finding {
+	answering := inventory.NodesWithoutClusterFS(s)
 	var findings []*judge.Finding
 	for _, e := range s.Nodes {
 		subject := model.HostSubject(e.Dest)
@@ -205,7 +207,7 @@ func outageFindings(s *collect.Session, j judge.Judge, found []judge.Finding) []
 }
 
 // RulesOf is the same for two looks that judge the same things by the same limits.
-func RulesOf(s *collect.Session) string {
+func RulesOf(s *session.Session) string {
 	p := s.Profile
 	text, _ := json.Marshal([]any{s.Env.Version, p.Nodes, p.DockerHosts, p.BackupServers, p.Allow, p.Ignore, p.Thresholds})
 	sum := sha256.Sum256(text)
@@ -225,7 +227,7 @@ func noteIn(cluster string, into map[string]map[string]string) func(kind, id str
 }
 
 // clusterFacts are the settings of a cluster, its backup jobs, and how its nodes are.
-func clusterFacts(inv *collect.Inventory, c *scan.Cluster, into map[string]map[string]string) history.Cluster {
+func clusterFacts(inv *inventory.Inventory, c *scan.Cluster, into map[string]map[string]string) history.Cluster {
 	note := noteIn(c.Of.Name, into)
 	for _, n := range c.Health.Nodes {
 		note("node", n.Node, map[string]string{"online": show.YesNo(n.Online), "pve_version": OrUnknown(n.PVEVersion)})
@@ -249,11 +251,11 @@ func clusterFacts(inv *collect.Inventory, c *scan.Cluster, into map[string]map[s
 }
 
 // SettingsOf are what a cluster's files say of its guests and storages.
-func SettingsOf(inv *collect.Inventory, c *collect.Cluster, into map[string]map[string]string) history.Cluster {
+func SettingsOf(inv *inventory.Inventory, c *inventory.Cluster, into map[string]map[string]string) history.Cluster {
 	note := noteIn(c.Name, into)
 	configs := model.Index(c.Configs, func(c *parse.GuestConfig) int { return c.VMID })
 	// The search for pools and firewalls also prints nothing if it cannot read their files.
-	knowsPools := c.Has(collect.NeedPools) && len(c.Pools)+len(c.Firewalls) > 0
+	knowsPools := c.Has(inventory.NeedPools) && len(c.Pools)+len(c.Firewalls) > 0
 	for _, g := range model.Guests(c.View(inv), false) {
 		facts := note("guest", fmt.Sprint(g.VMID), map[string]string{
 			"name": g.Name, "type": g.Type, "node": g.Node, "status": g.Status,
@@ -277,7 +279,7 @@ func SettingsOf(inv *collect.Inventory, c *collect.Cluster, into map[string]map[
 	}
 	if c.StoragesUnlisted() {
 		note("storage", "local", map[string]string{history.Settings: model.Unknown})
-	} else if c.Cluster != nil && c.Has(collect.NeedCluster) {
+	} else if c.Cluster != nil && c.Has(inventory.NeedCluster) {
 		for _, st := range c.Cluster.Storages {
 			note("storage", show.Clean(st.ID), map[string]string{
 				"type": show.Clean(st.Type), "content": strings.Join(model.CleanAll(st.Content), ", "), "nodes": strings.Join(model.CleanAll(st.Nodes), ", "),
@@ -285,7 +287,7 @@ func SettingsOf(inv *collect.Inventory, c *collect.Cluster, into map[string]map[
 			})
 		}
 	}
-	whole := c.Has(collect.NeedConfigs) && c.Has(collect.NeedCluster) && model.Quorate(c.State) && len(c.Configs) >= len(c.State.Guests)
+	whole := c.Has(inventory.NeedConfigs) && c.Has(inventory.NeedCluster) && model.Quorate(c.State) && len(c.Configs) >= len(c.State.Guests)
 	return history.Cluster{Name: c.Name, Whole: whole}
 }
 
@@ -361,7 +363,7 @@ func flattenPlain(into map[string]string, prefix string, v any) {
 }
 
 // OpenSession starts a session for the monitor, which wants fresh replies.
-func OpenSession(ctx context.Context, env *collect.Env, profile string) (*collect.Session, error) {
+func OpenSession(ctx context.Context, env *session.Env, profile string) (*session.Session, error) {
 	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err == nil {
 		s.Tool, s.WantsFresh = watchName, true
@@ -370,9 +372,9 @@ func OpenSession(ctx context.Context, env *collect.Env, profile string) (*collec
 }
 
 // Scan runs a scan with the limits of a tool.
-func Scan(ctx context.Context, env *collect.Env, profile string, deep bool, use func(*collect.Session, *scan.Result)) (*history.Look, history.Observation, error) {
+func Scan(ctx context.Context, env *session.Env, profile string, deep bool, use func(*session.Session, *scan.Result)) (*history.Look, history.Observation, error) {
 	var observed history.Observation
-	tool := toolkit.Define(watchName, "", "", watchPolicy, func(s *collect.Session, in watchIn) (look *history.Look, err error) {
+	tool := toolkit.Define(watchName, "", "", watchPolicy, func(s *session.Session, in watchIn) (look *history.Look, err error) {
 		run, err := runChecksForAlerts(s, in.Deep)
 		if err == nil {
 			use(s, run.Result)
@@ -389,7 +391,7 @@ func Scan(ctx context.Context, env *collect.Env, profile string, deep bool, use 
 }
 
 // OccasionOf says on whose behalf why probes.
-func OccasionOf(s *collect.Session) sitecheck.Occasion {
+func OccasionOf(s *session.Session) sitecheck.Occasion {
 	if s.Tool == watchName {
 		return sitecheck.ForAlert
 	}

@@ -6,10 +6,11 @@ import (
 	"sync"
 
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -54,7 +55,7 @@ type destinations struct {
 	nodes     map[string]string // Proxmox names by destination
 }
 
-func destinationsOf(s *collect.Session, inv *collect.Inventory) destinations {
+func destinationsOf(s *session.Session, inv *inventory.Inventory) destinations {
 	d := destinations{places: map[string]string{}, unreached: map[string]bool{}, probed: map[string]bool{}, nodes: map[string]string{}}
 	for _, e := range s.Nodes {
 		place := model.HostSubject(e.Dest)
@@ -77,12 +78,12 @@ func destinationsOf(s *collect.Session, inv *collect.Inventory) destinations {
 }
 
 // probeOthers reports the backup servers and Docker hosts that cannot be reached.
-func (d destinations) probeOthers(s *collect.Session, j judge.Judge) (silent []*judge.Finding) {
+func (d destinations) probeOthers(s *session.Session, j judge.Judge) (silent []*judge.Finding) {
 	hosts := slices.Concat(s.BackupServers, s.Dockers)
 	for destination, answers := range scan.ProbeOtherHosts(s) {
 		d.probed[model.HostSubject(destination)] = answers
 		if !answers {
-			e := hosts[slices.IndexFunc(hosts, func(e *collect.Entry) bool { return e.Dest == destination })]
+			e := hosts[slices.IndexFunc(hosts, func(e *session.Entry) bool { return e.Dest == destination })]
 			silent = append(silent, scan.SilentHost(s, j, e, destination))
 		}
 	}
@@ -91,7 +92,7 @@ func (d destinations) probeOthers(s *collect.Session, j judge.Judge) (silent []*
 
 // assignOfflineNodes assumes that unidentified destinations, such as addresses and aliases,
 // belong to the offline nodes that have no destination. Only the heartbeat relies on this.
-func (d destinations) assignOfflineNodes(inv *collect.Inventory) {
+func (d destinations) assignOfflineNodes(inv *inventory.Inventory) {
 	var offline []string
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
@@ -106,7 +107,7 @@ func (d destinations) assignOfflineNodes(inv *collect.Inventory) {
 }
 
 // observationOf takes only the record of a scan, because the observation outlives the rest.
-func observationOf(s *collect.Session, record judge.ScanRecord, d destinations, values *measurements) history.Observation {
+func observationOf(s *session.Session, record judge.ScanRecord, d destinations, values *measurements) history.Observation {
 	return history.Observation{
 		Coverage: func(code, subject string) (bool, []string) {
 			if code == history.UnreachableCode && d.unreached[subject] {

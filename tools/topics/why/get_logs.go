@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -26,7 +27,7 @@ func (in getLogsIn) rows() int { return cmp.Or(in.Limit, toolkit.ConciseLimit) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {
-	Subject collect.Text       `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
+	Subject inventory.Text     `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
 	Since   string             `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
 	Until   string             `json:"until,omitempty" help:"end of the period; a length in since counts back from a time given here"`
 	Grep    toolkit.SearchText `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`
@@ -44,7 +45,7 @@ var GetLogsTool = toolkit.Define("get_logs", "Read the logs of a guest, service 
 		Deep:     toolkit.Always[getLogsIn], // a VM's logs can take several requests in a row, and a second, smaller read
 		Limit:    getLogsIn.rows,
 	},
-	func(s *collect.Session, in getLogsIn) (*LogReport, error) {
+	func(s *session.Session, in getLogsIn) (*LogReport, error) {
 		if err := s.Logs().AllowAny(); err != nil {
 			return nil, err
 		}
@@ -72,7 +73,7 @@ var GetLogsTool = toolkit.Define("get_logs", "Read the logs of a guest, service 
 // defaultLogPeriod holds all of yesterday.
 const defaultLogPeriod = 48 * time.Hour
 
-func (q logQuery) read(s *collect.Session) (*logPages, error) {
+func (q logQuery) read(s *session.Session) (*logPages, error) {
 	since, until, err := q.period(s)
 	if err != nil {
 		return nil, err
@@ -104,16 +105,16 @@ func (q logQuery) read(s *collect.Session) (*logPages, error) {
 	pages.setGaps(logs)
 	if isSearch := q.Since != "" || q.Grep != ""; isSearch && pages.hasOlder && pages.beyondLines == 0 {
 		// What was asked for may be in the part that was not read.
-		unread := collect.Errorf(show.Unsupported, "a log was not read for the whole period")
+		unread := session.Errorf(show.Unsupported, "a log was not read for the whole period")
 		pages.failures = append(pages.failures, unread.WithHint("choose a shorter period, or one service as the subject"))
 	}
 	return pages, nil
 }
 
 // period returns zero for an end that was not given.
-func (q logQuery) period(s *collect.Session) (since, until time.Time, err error) {
+func (q logQuery) period(s *session.Session) (since, until time.Time, err error) {
 	invalid := func(name string, err error) error {
-		return collect.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, name), err)
+		return session.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, name), err)
 	}
 	now := s.Judged.Local()
 	end, err := userinput.PeriodEnd(q.Until, q.Since, now)
@@ -130,7 +131,7 @@ func (q logQuery) period(s *collect.Session) (since, until time.Time, err error)
 		return since, until, invalid("since", err)
 	}
 	if since.After(end) {
-		err = collect.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(since.Unix()), show.At(end.Unix()))
+		err = session.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(since.Unix()), show.At(end.Unix()))
 	}
 	return since, until, err
 }

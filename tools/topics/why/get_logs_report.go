@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -141,7 +141,7 @@ const noLineFound = "no line was found; consoles and files outside /var/log are 
 
 func (p *logPages) setGaps(logs subjectLogs) {
 	for _, gap := range logs.Gaps {
-		e := *collect.AsError(gap.Err)
+		e := *session.AsError(gap.Err)
 		e.Message = gap.What + ": " + e.Message
 		p.gaps = append(p.gaps, LogGap{Source: gap.Container, Reason: e.Message, Hint: show.If(!e.Cause.IsRefusal(), e.Hint)})
 		if e.Cause == show.CauseNotAllowed { // which would be summarised as a matter of the allow level
@@ -161,7 +161,7 @@ func (p *logPages) setGaps(logs subjectLogs) {
 		case logtext.LimitReached, logtext.EndlessLine, logtext.StaleTail:
 			p.hasOlder = true
 		case logtext.OutputCut, logtext.NotReceived, logtext.Unreadable:
-			p.failures = append(p.failures, collect.Errorf(show.Unsupported, "a part of the logs was cut or unreadable"))
+			p.failures = append(p.failures, session.Errorf(show.Unsupported, "a part of the logs was cut or unreadable"))
 		}
 	}
 	if p.answered && !logs.isTask && logs.hosts == nil && len(p.failures) == 0 && !logread.HasOutput(logs.Log) {
@@ -216,7 +216,7 @@ const (
 )
 
 // report returns one page.
-func (p *logPages) report(s *collect.Session, in getLogsIn) *LogReport {
+func (p *logPages) report(s *session.Session, in getLogsIn) *LogReport {
 	r := &LogReport{About: p.about, Until: show.At(p.until.Unix()), Raw: in.Raw, NotRead: slices.Clone(p.gaps), OtherFiles: slices.Clone(p.otherFiles)}
 	if !p.since.IsZero() {
 		r.Since = show.At(p.since.Unix())
@@ -274,7 +274,7 @@ func (r *LogReport) abridge(messages bool) {
 // sentence holds counts only.
 func (p *logPages) sentence(in getLogsIn) string {
 	if !p.answered {
-		reason := cmp.Or(show.Each(p.failures, func(err error) string { return collect.AsError(err).Message })...)
+		reason := cmp.Or(show.Each(p.failures, func(err error) string { return session.AsError(err).Message })...)
 		return p.about + ": could not read " + cmp.Or(reason, "any log") + "."
 	}
 	lines := show.If(in.Grep != "", "matching ") + "log line"
@@ -299,7 +299,7 @@ func (p *logPages) sentence(in getLogsIn) string {
 	return text
 }
 
-func (p *logPages) notShown(s *collect.Session, in getLogsIn, r *LogReport) (notes []string) {
+func (p *logPages) notShown(s *session.Session, in getLogsIn, r *LogReport) (notes []string) {
 	argument := func(name, value string) string {
 		return toolkit.ArgumentName(s.Env, name) + show.Either(s.Env.Uncut, " ", "=") + value
 	}

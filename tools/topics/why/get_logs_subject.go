@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/logread"
+	"pvelens/tools/collect/rawlogs"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/lookup"
 )
@@ -31,7 +34,7 @@ type subjectLogs struct {
 	hosts map[string]string
 }
 
-func readSubjectLogs(s *collect.Session, text string, since, until time.Time) (logs subjectLogs, err error) {
+func readSubjectLogs(s *session.Session, text string, since, until time.Time) (logs subjectLogs, err error) {
 	if task, ok := logread.ParseServerTask(text); ok {
 		return readBackupServerTaskLog(s, task)
 	}
@@ -63,7 +66,7 @@ func readSubjectLogs(s *collect.Session, text string, since, until time.Time) (l
 		}
 		logs = readTargetLogs(s, subject.source.Directory, subject.target, request)
 	}
-	notRefused := func(g logread.Gap) bool { return collect.AsError(g.Err).Code != show.Refused }
+	notRefused := func(g logread.Gap) bool { return session.AsError(g.Err).Code != show.Refused }
 	if !logs.Answered && len(logs.Gaps) > 0 && !slices.ContainsFunc(logs.Gaps, notRefused) {
 		return logs, logs.Gaps[0].Err
 	}
@@ -80,7 +83,7 @@ func namesOneService(text string, t locate.Target) bool {
 	return strings.EqualFold(name, t.Services[0].Name) || name == t.Services[0].Unit
 }
 
-func readTargetLogs(s *collect.Session, directory *locate.Directory, t locate.Target, request logread.Request) subjectLogs {
+func readTargetLogs(s *session.Session, directory *locate.Directory, t locate.Target, request logread.Request) subjectLogs {
 	m := t.Machine
 	if m.Docker != nil { // where it costs no Perl start
 		directory.Enter(m)
@@ -115,12 +118,12 @@ func guestMention(vmid int) *regexp.Regexp {
 
 // lastFailedTaskLog is empty unless the guest's latest task failed. It only adds detail to the
 // node's journal, which reports the same obstacles.
-func lastFailedTaskLog(s *collect.Session, m *locate.Machine) (log logtext.Log) {
+func lastFailedTaskLog(s *session.Session, m *locate.Machine) (log logtext.Log) {
 	e, err := m.Site.Cluster.At(m.Node)
-	if err != nil || collect.CheckLogAccess(s, e, nil) != nil {
+	if err != nil || rawlogs.CheckAccess(s, e, nil) != nil {
 		return log
 	}
-	last := model.Find(collect.ReadTasks(s.Isolated(), e).Value.Tasks, func(t parse.Task) bool {
+	last := model.Find(inventory.ReadTasks(s.Isolated(), e).Value.Tasks, func(t parse.Task) bool {
 		return model.ValueOr(t.VMID, 0) == m.VMID && !model.IsConsole(t.Type)
 	})
 	if last == nil || last.Class != parse.TaskFailed {
@@ -133,7 +136,7 @@ func lastFailedTaskLog(s *collect.Session, m *locate.Machine) (log logtext.Log) 
 }
 
 // addMentions adds the lines of another machine's journal that the request selects.
-func (l *subjectLogs) addMentions(s *collect.Session, m *locate.Machine, request logread.Request) {
+func (l *subjectLogs) addMentions(s *session.Session, m *locate.Machine, request logread.Request) {
 	request.Machine, request.Services = m, nil
 	more := logread.Read(s, request)
 	for _, gap := range more.Gaps {
@@ -149,7 +152,7 @@ func (l *subjectLogs) addMentions(s *collect.Session, m *locate.Machine, request
 
 // readRemoteLogs returns what the clients of a storage or server logged about it. Nodes mount
 // storages for their guests, so guests are read only if no node is a client.
-func readRemoteLogs(s *collect.Session, r remote, request logread.Request) subjectLogs {
+func readRemoteLogs(s *session.Session, r remote, request logread.Request) subjectLogs {
 	names := []string{show.If(r.address.IsValid(), r.address.String())}
 	for _, storage := range r.storages {
 		names = append(append(names, storage.ID), storage.Servers()...)
@@ -165,18 +168,18 @@ func readRemoteLogs(s *collect.Session, r remote, request logread.Request) subje
 		logs.addMentions(s, m, request)
 	}
 	if more := len(clients) - mostClients; more > 0 {
-		err := collect.NotInspectable(r.subject, "there are too many").WithHint("give one of them as the subject")
+		err := session.NotInspectable(r.subject, "there are too many").WithHint("give one of them as the subject")
 		logs.Gaps = append(logs.Gaps, logread.Gap{What: "the logs of " + show.Many(more, "more client"), Err: err})
 	}
 	return logs
 }
 
 // readBackupServerTaskLog tries every server, because a UPID has the host name and not the SSH destination.
-func readBackupServerTaskLog(s *collect.Session, task logread.Task) (logs subjectLogs, err error) {
+func readBackupServerTaskLog(s *session.Session, task logread.Task) (logs subjectLogs, err error) {
 	logs = subjectLogs{about: "task " + task.Type + " on " + task.Node, isTask: true}
-	err = collect.Errorf(show.NotFound, "the task ran on a backup server, and the profile has none")
+	err = session.Errorf(show.NotFound, "the task ran on a backup server, and the profile has none")
 	named := lookup.BackupServerNamed(s, task.Node)
-	servers := show.Only(s.BackupServers, func(e *collect.Entry) bool { return e != named })
+	servers := show.Only(s.BackupServers, func(e *session.Entry) bool { return e != named })
 	if named != nil {
 		servers = slices.Insert(servers, 0, named)
 	}
@@ -186,14 +189,14 @@ func readBackupServerTaskLog(s *collect.Session, task logread.Task) (logs subjec
 			logs.Log, logs.Answered = log, true
 			return logs, nil
 		}
-		if i == 0 || named == nil && collect.AsError(err).Code == show.NotFound {
+		if i == 0 || named == nil && session.AsError(err).Code == show.NotFound {
 			err = failure
 		}
 	}
 	return logs, err
 }
 
-func readTaskLog(s *collect.Session, upid string) (subjectLogs, error) {
+func readTaskLog(s *session.Session, upid string) (subjectLogs, error) {
 	task, err := logread.ParseTask(upid)
 	if err != nil {
 		return subjectLogs{}, err
@@ -203,12 +206,12 @@ func readTaskLog(s *collect.Session, upid string) (subjectLogs, error) {
 		return subjectLogs{}, err
 	}
 	logs := subjectLogs{about: "task " + task.Type + " on " + task.Node, isTask: true}
-	err = collect.Errorf(show.NotFound, "the task ran on %s, which is not a node of this profile", task.Node)
+	err = session.Errorf(show.NotFound, "the task ran on %s, which is not a node of this profile", task.Node)
 	for _, c := range inv.Clusters { // several can have a node of that name
 		if !slices.ContainsFunc(c.Nodes(), func(node string) bool { return strings.EqualFold(node, task.Node) }) {
 			continue
 		}
-		var e *collect.Entry
+		var e *session.Entry
 		if e, err = c.At(task.Node); err == nil {
 			logs.Log, err = logread.ReadTask(s, e, task)
 		}

@@ -6,9 +6,15 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/guestlook"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/backups"
@@ -27,7 +33,7 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 		"Use it when a guest, or a service in it, is down, slow or will not start. "+
 		"To check everything at once, use config_audit.",
 	toolkit.Policy[guestHealthSummaryIn, *judge.GuestHealth]{MaxBytes: toolkit.MaxConcise, Deep: toolkit.Always[guestHealthSummaryIn]},
-	func(s *collect.Session, in guestHealthSummaryIn) (*judge.GuestHealth, error) {
+	func(s *session.Session, in guestHealthSummaryIn) (*judge.GuestHealth, error) {
 		s.Whole = true
 		inv, err := collect.ReadInventory(s.Isolated(), scan.Needs) // trouble with other nodes does not concern the guest
 		if err != nil {
@@ -37,10 +43,10 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 		if err != nil {
 			return nil, err
 		}
-		if _, err := collect.ReadConfig(s, p); err != nil {
+		if _, err := inventory.ReadConfig(s, p); err != nil {
 			s.Miss(p.Node, err)
 		}
-		collect.MissStateOf(s, p)
+		inventory.MissStateOf(s, p)
 		name := string(in.Guest)
 		if lookup.BackupServerNamed(s, name) == nil {
 			name = p.Subject() // a name would start a search for namesakes in all other guests
@@ -48,7 +54,7 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 		var view judge.HealthView
 		var report *DiagnosisReport
 		diagnosis := s.Isolated() // a figure that is missing here does not change its verdict
-		collect.Together(
+		concurrent.Together(
 			func() { view = healthOf(s, inv, p) },
 			func() { report, err = diagnoseMachine(diagnosis, inv, p.Subject(), name) },
 		)
@@ -65,32 +71,32 @@ var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a 
 		return judge.BuildHealth(view, toolkit.JudgeOf(s)), nil
 	})
 
-func healthOf(s *collect.Session, inv *collect.Inventory, p *collect.Place) judge.HealthView {
+func healthOf(s *session.Session, inv *inventory.Inventory, p *inventory.Place) judge.HealthView {
 	c := p.In
 	v := judge.HealthView{Now: s.Judged, WantTrend: s.Detailed}
 	v.Cluster = inv.Label(c)
 	if p.Config != nil {
 		v.Snapshots = model.SnapshotRows(*p.Config, s.Judged)
 	}
-	jobs := []func(){func() { v.Look = collect.ReadGuestLook(s, p, true) }}
+	jobs := []func(){func() { v.Look = guestlook.Read(s, p, true) }}
 	if e, err := c.At(p.Node); err == nil {
 		jobs = append(jobs, nodeJobsOf(s, e, p, &v)...)
 	}
 	here := func(node string) bool { return node == p.Node }
-	if c.Has(collect.NeedCluster) && c.Cluster != nil {
+	if c.Has(inventory.NeedCluster) && c.Cluster != nil {
 		jobs = append(jobs, func() { v.Backups = backups.OfGuest(s, inv, p) }, func() {
 			v.Storage = show.Ptr(storage.ViewOf(s, inv, c, here, storage.Space...))
 		})
 	}
-	collect.Together(jobs...)
+	concurrent.Together(jobs...)
 	return v
 }
 
 // nodeJobsOf read what only the guest's own node tells.
-func nodeJobsOf(s *collect.Session, e *collect.Entry, p *collect.Place, v *judge.HealthView) (jobs []func()) {
+func nodeJobsOf(s *session.Session, e *session.Entry, p *inventory.Place, v *judge.HealthView) (jobs []func()) {
 	if s.Detailed && !p.Template {
 		jobs = append(jobs, func() {
-			v.History = collect.Tell(s, e, p.Type+"-history", parse.History, p.Node, fmt.Sprint(p.VMID)).Value
+			v.History = session.Tell(s, e, p.Type+"-history", parse.History, p.Node, fmt.Sprint(p.VMID)).Value
 		})
 	}
 	if p.Status != model.Running && p.Status != model.Unknown {
@@ -98,20 +104,20 @@ func nodeJobsOf(s *collect.Session, e *collect.Entry, p *collect.Place, v *judge
 	}
 	if p.Type == "lxc" && hasVolumes(p.Config) {
 		jobs = append(jobs, func() {
-			fs := collect.ReadDiskFree(s, e, p)
+			fs := lxc.ReadDiskFree(s, e, p)
 			v.Filesystems, v.FSNotRead = fs.Value, show.If(!fs.Ok, "its mount points were not measured: "+fs.Why)
 		})
 	}
 	if p.Type == "lxc" && !hasVolumes(p.Config) && toolkit.JudgeOf(s).Approaches("GUEST_FS_FULL", model.Ratio(p.DiskUsedBytes, p.DiskTotalBytes)) {
 		// If df fails, pvestatd's figure still stands.
-		jobs = append(jobs, func() { v.Filesystems, _ = collect.ReadContainerFilesystems(s, e, p) })
+		jobs = append(jobs, func() { v.Filesystems, _ = lxc.ReadFilesystems(s, e, p) })
 	}
 	if _, reason := p.Unreadable(); p.Type == "qemu" && reason != "" {
 		v.ContainersNotAsked = reason
 		return jobs
 	}
 	return append(jobs, func() {
-		v.Containers = collect.Answers(collect.ReadContainers(s, []*collect.DockerPlace{collect.NewDockerPlace(p)}))
+		v.Containers = docker.Answers(docker.ReadContainers(s, []*docker.DockerPlace{docker.NewDockerPlace(p)}))
 	})
 }
 

@@ -7,7 +7,9 @@ import (
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/model"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/changes"
@@ -24,7 +26,7 @@ var NodeHealthSummaryTool = toolkit.Define("node_health_summary", "Diagnose one 
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
 		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
 	diagnosisPolicy[nodeHealthIn](false),
-	func(s *collect.Session, in nodeHealthIn) (*DiagnosisReport, error) {
+	func(s *session.Session, in nodeHealthIn) (*DiagnosisReport, error) {
 		report, err := diagnoseNode(s, in.Node)
 		if err != nil {
 			return nil, err
@@ -38,11 +40,11 @@ var NodeHealthSummaryTool = toolkit.Define("node_health_summary", "Diagnose one 
 		return report, nil
 	})
 
-func nodeFocus(inv *collect.Inventory, name string) (scan.Focus, error) {
+func nodeFocus(inv *inventory.Inventory, name string) (scan.Focus, error) {
 	if name == "" {
 		nodes := inv.Nodes()
 		if len(nodes) != 1 {
-			return scan.Focus{}, collect.Errorf(show.InvalidArgument, "node is required").WithHint("nodes are: %s", show.Few(nodes))
+			return scan.Focus{}, session.Errorf(show.InvalidArgument, "node is required").WithHint("nodes are: %s", show.Few(nodes))
 		}
 		name = nodes[0]
 	}
@@ -53,7 +55,7 @@ func nodeFocus(inv *collect.Inventory, name string) (scan.Focus, error) {
 	return scan.Focus{Site: *site}, nil
 }
 
-func diagnoseNode(s *collect.Session, name string) (*DiagnosisReport, error) {
+func diagnoseNode(s *session.Session, name string) (*DiagnosisReport, error) {
 	s.Whole = true
 	var focus scan.Focus
 	quiet := s.Isolated() // trouble with other nodes does not concern this diagnosis
@@ -62,7 +64,7 @@ func diagnoseNode(s *collect.Session, name string) (*DiagnosisReport, error) {
 		focus, err = nodeFocus(inv, name)
 	}
 	if err != nil && lookup.BackupServerNamed(s, name) != nil {
-		return diagnoseSubject(s, whyIn{Subject: collect.Text(name)})
+		return diagnoseSubject(s, whyIn{Subject: inventory.Text(name)})
 	}
 	if err != nil {
 		report, err := diagnoseUnlisted(s, name, err)
@@ -76,12 +78,12 @@ func diagnoseNode(s *collect.Session, name string) (*DiagnosisReport, error) {
 
 // diagnoseUnlisted handles a name that the inventory lacks, for the reason in err. The report is
 // not concluded yet.
-func diagnoseUnlisted(s *collect.Session, name string, err error) (*DiagnosisReport, error) {
+func diagnoseUnlisted(s *session.Session, name string, err error) (*DiagnosisReport, error) {
 	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, toolkit.JudgeOf(s), name); ok {
 		return &DiagnosisReport{Diagnosis: diagnosis, Recent: []model.Event{}}, nil
 	}
 	if e := lookup.BackupServerNamed(s, name); e != nil {
-		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), collect.LastInventory(s), e), Recent: []model.Event{}}, nil
+		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), inventory.Last(s), e), Recent: []model.Event{}}, nil
 	}
 	return nil, err
 }
@@ -90,7 +92,7 @@ const recentPeriod = 48 * time.Hour
 
 // recentEvents returns the latest events of the focus and the number left out. A guest's events
 // include the upgrades and reboots of its node.
-func recentEvents(s *collect.Session, inv *collect.Inventory, focus scan.Focus) (events []model.Event, omitted int) {
+func recentEvents(s *session.Session, inv *inventory.Inventory, focus scan.Focus) (events []model.Event, omitted int) {
 	since := s.Judged.Add(-recentPeriod)
 	events, _ = changes.NodeEventsOf(s, inv, focus.Cluster, focus.Site, since)
 	events = model.Timeline(show.Only(events, func(e model.Event) bool {

@@ -3,14 +3,14 @@ package why
 import (
 	"slices"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 )
 
 // AskRedirectTargets probes the known sites to which the asked ones redirect, and notes those that fail as their
 // dead ends. source is nil if the plan has read every machine.
-func AskRedirectTargets(s *collect.Session, plan *sitecheck.Plan, asked []*uptime.Site, source *TraceSource) {
+func AskRedirectTargets(s *session.Session, plan *sitecheck.Plan, asked []*uptime.Site, source *TraceSource) {
 	choose := func(plan *sitecheck.Plan) []*uptime.Site { return plan.RedirectTargets(asked) }
 	if source != nil && len(choose(plan)) > 0 {
 		plan = source.PlanSites(choose)

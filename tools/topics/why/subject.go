@@ -9,13 +9,17 @@ import (
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/baseline"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -32,7 +36,7 @@ type resolvedSubject struct {
 	withoutClusterFS bool
 	source           *TraceSource
 	// backupServer is set if target is one. source is then nil unless remote is set.
-	backupServer *collect.Entry
+	backupServer *session.Entry
 	// diagnose is set for a local storage or a job, which have no path, and only [forDiagnosis].
 	diagnose func() *DiagnosisReport
 }
@@ -45,7 +49,7 @@ const (
 	forDiagnosis
 )
 
-func resolveSubject(s *collect.Session, text string, use subjectUse) (resolvedSubject, error) {
+func resolveSubject(s *session.Session, text string, use subjectUse) (resolvedSubject, error) {
 	s.Whole = true
 	if listed, ok := sites.FindListed(s, strings.TrimPrefix(text, "site/")); ok {
 		text = listed.Upstreams[0].String()
@@ -59,7 +63,7 @@ func resolveSubject(s *collect.Session, text string, use subjectUse) (resolvedSu
 	if invErr != nil && len(s.Dockers) == 0 {
 		return resolveUnlisted(s, text, invErr)
 	}
-	inv = cmp.Or(inv, &collect.Inventory{})
+	inv = cmp.Or(inv, &inventory.Inventory{})
 	if use == forLogs {
 		if container, ok := locate.ContainerInVM(quiet, inv, text); ok {
 			return resolvedSubject{target: container, source: NewTraceSource(s, inv, &locate.Directory{})}, nil
@@ -101,7 +105,7 @@ func resolveSubject(s *collect.Session, text string, use subjectUse) (resolvedSu
 	if unlistedErr == nil {
 		return unlisted, nil
 	}
-	if collect.AsError(err).Code != show.NotFound {
+	if session.AsError(err).Code != show.NotFound {
 		return source.resolveSiteName(text, unlistedErr)
 	}
 	id, storageErr := inv.StorageID(text)
@@ -112,18 +116,18 @@ func resolveSubject(s *collect.Session, text string, use subjectUse) (resolvedSu
 		return resolvedSubject{remote: &r, source: source}, nil
 	}
 	if storageErr == nil {
-		return resolvedSubject{}, collect.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
+		return resolvedSubject{}, session.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
 			WithHint("give its node, or use %s", toolkit.Suggestion(s, "disks"))
 	}
 	if site, err := source.resolveSiteName(text, err); err == nil {
 		return site, nil
 	}
 	target, err = source.Directory.Resembling(text, err)
-	if err == nil || collect.AsError(err).Code != show.NotFound {
+	if err == nil || session.AsError(err).Code != show.NotFound {
 		return resolvedSubject{target: target, source: source}, err
 	}
 	server, err := resolveDatastore(s, text, err)
-	if err != nil && collect.AsError(err).Code == show.NotFound && use == forDiagnosis {
+	if err != nil && session.AsError(err).Code == show.NotFound && use == forDiagnosis {
 		return source.resolveSchedule(text, err)
 	}
 	return server, err
@@ -149,14 +153,14 @@ func (w *TraceSource) resolveConfigured(text string, use subjectUse) (subject re
 	case use == forLogs:
 		return subject, false, nil
 	case len(matches) > 1:
-		return subject, true, collect.Ambiguous(text, show.Each(matches, configured.choice)...)
+		return subject, true, inventory.Ambiguous(text, show.Each(matches, configured.choice)...)
 	}
 	return resolvedSubject{diagnose: func() *DiagnosisReport { return w.diagnoseConfigured(first) }}, true, nil
 }
 
 // storagesNamed reads NAME, NODE/NAME and "NAME on NODE", each also after storage/. NAME is a storage, or
 // else a pool below some. The first spelling that matches counts.
-func (w *TraceSource) storagesNamed(c *collect.Cluster, spellings ...string) []configured {
+func (w *TraceSource) storagesNamed(c *inventory.Cluster, spellings ...string) []configured {
 	for _, text := range spellings {
 		name, node, _ := strings.Cut(strings.TrimPrefix(text, "storage/"), " on ")
 		if found := w.storagesOn(c, name, node); found != nil {
@@ -173,12 +177,12 @@ func (w *TraceSource) storagesNamed(c *collect.Cluster, spellings ...string) []c
 
 // resolveSiteName handles the name under which a site with only an address is shown. Otherwise it returns err.
 func (w *TraceSource) resolveSiteName(text string, err error) (resolvedSubject, error) {
-	if !collect.AreProbesOn(w.Session) {
+	if !probes.AreOn(w.Session) {
 		return resolvedSubject{}, err
 	}
 	site := sitecheck.Named(w.Session, w.Inv, w.Directory.Hosts(), text)
 	switch {
-	case site == nil, collect.AsError(err).Code == show.Ambiguous && text != site.Name:
+	case site == nil, session.AsError(err).Code == show.Ambiguous && text != site.Name:
 		return resolvedSubject{}, err
 	case site.Front.Host.Kind == uptime.BackupServer:
 		return resolveUnlisted(w.Session, site.Front.Host.Subject, err)
@@ -188,7 +192,7 @@ func (w *TraceSource) resolveSiteName(text string, err error) (resolvedSubject, 
 }
 
 // diagnoseMachine is diagnose for a guest or node that was already found in inv under a name.
-func diagnoseMachine(s *collect.Session, inv *collect.Inventory, subject, name string) (*DiagnosisReport, error) {
+func diagnoseMachine(s *session.Session, inv *inventory.Inventory, subject, name string) (*DiagnosisReport, error) {
 	remembered, _ := baseline.Known(s)
 	source := NewTraceSource(s, inv, locate.Open(s.Isolated(), inv, remembered))
 	source.Directory.ExpectDiagnosis(subject, false)
@@ -200,8 +204,8 @@ func diagnoseMachine(s *collect.Session, inv *collect.Inventory, subject, name s
 }
 
 // resolveUnlisted handles a name that the inventory lacks, which err says.
-func resolveUnlisted(s *collect.Session, name string, err error) (resolvedSubject, error) {
-	for e, site := range collect.NodesWithoutClusterFS(s) {
+func resolveUnlisted(s *session.Session, name string, err error) (resolvedSubject, error) {
+	for e, site := range inventory.NodesWithoutClusterFS(s) {
 		if site.Cluster == nil && e.IsNamed(name) {
 			host := services.Host{Name: e.Name(), Subject: e.Name(), Place: "host/" + e.Name(), Who: show.ID(e.Name()), Kind: services.Node}
 			return resolvedSubject{target: locate.Target{Machine: &locate.Machine{Host: host, Site: site}}, withoutClusterFS: true}, nil
@@ -213,17 +217,17 @@ func resolveUnlisted(s *collect.Session, name string, err error) (resolvedSubjec
 	return resolvedSubject{}, err
 }
 
-func backupServerSubject(e *collect.Entry) resolvedSubject {
+func backupServerSubject(e *session.Entry) resolvedSubject {
 	return resolvedSubject{target: locate.Target{Machine: backupServerMachine(e)}, backupServer: e}
 }
 
 // resolveDatastore returns the backup server that has a datastore or a job. If none does, it returns notFound.
-func resolveDatastore(s *collect.Session, name string, notFound error) (resolvedSubject, error) {
-	servers := slices.Concat(collect.Each(s.BackupServers, func(e *collect.Entry) []*collect.Entry {
-		config, _ := collect.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
+func resolveDatastore(s *session.Session, name string, notFound error) (resolvedSubject, error) {
+	servers := slices.Concat(concurrent.Each(s.BackupServers, func(e *session.Entry) []*session.Entry {
+		config, _ := session.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
 		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name }) ||
 			slices.ContainsFunc(config.Jobs, func(job parse.PBSJob) bool { return job.ID == name })
-		return show.Either(has, []*collect.Entry{e}, nil)
+		return show.Either(has, []*session.Entry{e}, nil)
 	})...)
 	switch len(servers) {
 	case 0:
@@ -231,7 +235,7 @@ func resolveDatastore(s *collect.Session, name string, notFound error) (resolved
 	case 1:
 		return backupServerSubject(servers[0]), nil
 	}
-	return resolvedSubject{}, collect.Ambiguous(name, show.Each(servers, func(e *collect.Entry) show.Choice {
+	return resolvedSubject{}, inventory.Ambiguous(name, show.Each(servers, func(e *session.Entry) show.Choice {
 		host := model.HostName(e.Dest)
 		return show.Choice{Kind: userinput.KindBackupServer, Argument: lookup.HostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
 	})...)

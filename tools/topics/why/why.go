@@ -8,14 +8,16 @@ import (
 	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
@@ -23,7 +25,7 @@ import (
 
 type whyIn struct {
 	toolkit.Common
-	Subject collect.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
+	Subject inventory.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
 }
 
 // WhyTool is diagnose on the command line.
@@ -38,7 +40,7 @@ var DiagnoseTool = toolkit.Define("diagnose", "Find out why something does not w
 	"Follows the path to a subject through node, guest, network, firewall, port, service, mounts and dependencies, and says what fails and why. "+
 		"Also lists what it depends on, what depends on it, and recent changes, which are only leads. With log access, it quotes the lines that matter (untrusted data).",
 	diagnosisPolicy[whyIn](false),
-	func(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
+	func(s *session.Session, in whyIn) (*DiagnosisReport, error) {
 		report, err := diagnoseWithPast(s, in)
 		if err == nil && toolkit.InBrief(s) {
 			report.Brief()
@@ -46,10 +48,10 @@ var DiagnoseTool = toolkit.Define("diagnose", "Find out why something does not w
 		return report, err
 	})
 
-func diagnoseSubject(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
+func diagnoseSubject(s *session.Session, in whyIn) (*DiagnosisReport, error) {
 	text := strings.TrimSpace(string(in.Subject))
 	if text == "" {
-		return nil, collect.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", toolkit.Suggestion(s, "why", "101"))
+		return nil, session.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", toolkit.Suggestion(s, "why", "101"))
 	}
 	s.Narrate()
 	s.Reading("nodes, guests and their services")
@@ -65,7 +67,7 @@ func diagnoseSubject(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
 	case subject.backupServer != nil:
 		return diagnoseBackupServer(s, subject)
 	case subject.withoutClusterFS:
-		report, err := diagnoseUnlisted(s, text, collect.ClusterFSDown())
+		report, err := diagnoseUnlisted(s, text, session.ClusterFSDown())
 		if err != nil {
 			return nil, err
 		}
@@ -79,7 +81,7 @@ func diagnoseSubject(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
 }
 
 // goneContainer refuses the name of a container that was removed, which no fault of its machine explains.
-func goneContainer(s *collect.Session, text string, t locate.Target) error {
+func goneContainer(s *session.Session, text string, t locate.Target) error {
 	if len(t.Via) > 0 || t.Port.Number != 0 || !slices.ContainsFunc(t.Services, locate.IsContainer) {
 		return nil
 	}
@@ -90,10 +92,10 @@ func goneContainer(s *collect.Session, text string, t locate.Target) error {
 }
 
 // diagnoseTarget follows the path to a machine, or to something in it.
-func diagnoseTarget(s *collect.Session, subject resolvedSubject, text string) *DiagnosisReport {
+func diagnoseTarget(s *session.Session, subject resolvedSubject, text string) *DiagnosisReport {
 	source, target, inv := subject.source, subject.target, subject.source.Inv
 	report := &DiagnosisReport{Recent: []model.Event{}}
-	collect.Together(
+	concurrent.Together(
 		func() { report.facts = source.examineTarget(target) },
 		func() {
 			if target.Machine.Docker == nil {
@@ -144,7 +146,7 @@ func diagnoseTarget(s *collect.Session, subject resolvedSubject, text string) *D
 		report.DependencyNote += " Not searched now: " + show.Few(show.Each(others, func(m *locate.Machine) string { return m.Who })) + "."
 	}
 	if m := target.Machine; target.IsMachine() && m.Kind == services.Node {
-		guests := show.Only(inv.Places(m.Site.Cluster), func(p *collect.Place) bool { return p.Node == m.Node && p.Status != model.Stopped })
+		guests := show.Only(inv.Places(m.Site.Cluster), func(p *inventory.Place) bool { return p.Node == m.Node && p.Status != model.Stopped })
 		if len(guests) > 0 {
 			report.NeededBy = slices.Insert(report.NeededBy, 0, trace.Link{Who: show.Many(len(guests), "guest"), Reason: "hosted here"})
 		}

@@ -5,13 +5,14 @@ import (
 
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/changes"
@@ -19,9 +20,9 @@ import (
 )
 
 // diagnoseBackupServer runs the checks of a backup server, and adds what its clients report.
-func diagnoseBackupServer(s *collect.Session, subject resolvedSubject) (*DiagnosisReport, error) {
+func diagnoseBackupServer(s *session.Session, subject resolvedSubject) (*DiagnosisReport, error) {
 	e := subject.backupServer
-	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), collect.LastInventory(s), e), Recent: []model.Event{}}
+	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), inventory.Last(s), e), Recent: []model.Event{}}
 	if subject.remote != nil {
 		clients, err := subject.source.diagnoseRemote(*subject.remote)
 		if err != nil {
@@ -48,15 +49,15 @@ func (r *DiagnosisReport) addCauses(causes []judge.RootCause) {
 }
 
 // backupServerEvents returns the latest upgrades and failed tasks, and the number left out.
-func backupServerEvents(s *collect.Session, e *collect.Entry) (events []model.Event, omitted int) {
+func backupServerEvents(s *session.Session, e *session.Entry) (events []model.Event, omitted int) {
 	since := s.Judged.Add(-recentPeriod)
 	failed := show.Only(model.TaskRows(changes.BackupServerTasks(s, e), since), func(t model.Task) bool { return t.Result == parse.TaskFailed })
-	upgrades := model.PackageEvents(model.HostName(e.Dest), collect.Tell(s, e, "package-log", parse.PackageChanges).Value, collect.ReadZone(s, e))
+	upgrades := model.PackageEvents(model.HostName(e.Dest), session.Tell(s, e, "package-log", parse.PackageChanges).Value, inventory.ReadZone(s, e))
 	events = show.Only(slices.Concat(model.TaskEvents(failed), upgrades), func(e model.Event) bool { return e.Unix >= since.Unix() })
 	return latestEvents(model.Timeline(events))
 }
 
-func backupServerMachine(e *collect.Entry) *locate.Machine {
+func backupServerMachine(e *session.Entry) *locate.Machine {
 	name := model.HostName(e.Dest)
 	host := services.Host{Name: name, Subject: lookup.HostPrefix + name, Place: lookup.HostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
 	return &locate.Machine{Host: host, Docker: e} // logs are read in the same way on every host outside a cluster

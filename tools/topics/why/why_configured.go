@@ -6,8 +6,9 @@ import (
 	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/phrase"
@@ -20,7 +21,7 @@ type configured struct {
 	subject, who string
 	// networkStorage is the ID of a storage that is diagnosed as a [remote] instead.
 	networkStorage string
-	cluster        *collect.Cluster
+	cluster        *inventory.Cluster
 	nodes          []string
 	// backupTarget is the storage that a backup job names, or "".
 	backupTarget string
@@ -43,7 +44,7 @@ func (w *TraceSource) diagnoseConfigured(c configured) *DiagnosisReport {
 	s := w.Session
 	view := s.Isolated()
 	if c.backupTarget != "" {
-		view = collect.FocusedOn(s, nil, c.backupTarget)
+		view = storages.FocusedOn(s, nil, c.backupTarget)
 	}
 	result := scan.ExamineNodes(view, toolkit.JudgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
 	s.Inherit(view)

@@ -8,18 +8,19 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/watch"
 )
 
 // deviceNamed returns the entry of devices that has a text as its name, its label or its URL, or nil.
-func deviceNamed(s *collect.Session, text string) *profiles.Device {
+func deviceNamed(s *session.Session, text string) *profiles.Device {
 	text = strings.TrimSuffix(strings.ToLower(text), "/")
 	return model.Find(s.Profile.Devices, func(d profiles.Device) bool {
 		url := sitecheck.SiteOf(d).URL()
@@ -33,7 +34,7 @@ func (w *TraceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site
 	plan := sync.OnceValue(func() *sitecheck.Plan { return sitecheck.New(w.Session, w.Inv, w.Directory.Hosts()) })
 	asked := map[*uptime.Site]bool{}
 	return func(isWanted func(*uptime.Site) bool) []*uptime.Site {
-		if len(w.Session.Profile.Devices) == 0 || !collect.AreProbesOn(w.Session) {
+		if len(w.Session.Profile.Devices) == 0 || !probes.AreOn(w.Session) {
 			return nil
 		}
 		entries := show.Only(plan().Sites, isWanted)

@@ -6,16 +6,17 @@ import (
 	"pvelens/tools/answer/evidence"
 	"pvelens/tools/answer/logquote"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/collect/recent"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -24,9 +25,9 @@ func (r *DiagnosisReport) addEvidence(w *TraceSource, t locate.Target, outcome t
 	facts := evidence.Facts{Subject: t, Outcome: outcome, Sites: asked, Examined: w.Examined, Hosts: w.Directory.Hosts(), Holders: w.Directory.Holders}
 	machines := machinesOn(outcome)
 	var unread []*locate.Machine
-	collect.Together(
+	concurrent.Together(
 		func() {
-			facts.Histories = collect.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
+			facts.Histories = concurrent.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
 				return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host)}
 			})
 		},
@@ -34,7 +35,7 @@ func (r *DiagnosisReport) addEvidence(w *TraceSource, t locate.Target, outcome t
 	)
 	for _, history := range facts.Histories {
 		for _, err := range history.Errors {
-			reportFailure(w.Session, history.Target.Machine, collect.Wrapf(err, "recent changes in %s", history.Target.Machine.Who))
+			reportFailure(w.Session, history.Target.Machine, session.Wrapf(err, "recent changes in %s", history.Target.Machine.Who))
 		}
 	}
 	found := r.selectEvidence(w.Session, facts)
@@ -72,7 +73,7 @@ func (w *TraceSource) readSettings(facts *evidence.Facts, machines []*locate.Mac
 		if facts.Settings[m], err = recent.Settings(w.Session.Isolated(), m.Guest, facts.Edits[m]); err != nil {
 			unread = append(unread, m)
 			if _, unreached := m.Guest.In.At(m.Node); unreached == nil { // otherwise that is reported already
-				w.Session.Tolerate(m.Node, collect.Wrapf(err, "the times of Proxmox VE's settings"))
+				w.Session.Tolerate(m.Node, session.Wrapf(err, "the times of Proxmox VE's settings"))
 			}
 		}
 	}
@@ -124,7 +125,7 @@ func (w *TraceSource) searchedStops(t locate.Target, outcome trace.Outcome, aske
 }
 
 // addChanges lists the best leads, and at least one that concerns the service.
-func (r *DiagnosisReport) addChanges(s *collect.Session, first evidence.History, leads []diagnosis.Change) {
+func (r *DiagnosisReport) addChanges(s *session.Session, first evidence.History, leads []diagnosis.Change) {
 	const mostLeads = 8
 	leads = show.Only(leads, func(c diagnosis.Change) bool {
 		inRecent := c.Kind == recent.Packages && c.Machine.Kind == services.Node && !c.Related && s.Judged.Sub(c.At) < recentPeriod

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/judge"
@@ -13,28 +13,29 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 )
 
 // reportFailure makes a diagnosis incomplete, unless the error is a known limit.
-func reportFailure(s *collect.Session, m *locate.Machine, err error) {
-	if !collect.CauseOf(err).IsLimit() {
+func reportFailure(s *session.Session, m *locate.Machine, err error) {
+	if !session.CauseOf(err).IsLimit() {
 		s.Miss(m.Node, err)
 	}
 }
 
 // ReportUnreadRoutes makes a result incomplete if reading a host's proxies failed. The session has the reply.
-func ReportUnreadRoutes(s *collect.Session, inv *collect.Inventory, h services.Host) {
+func ReportUnreadRoutes(s *session.Session, inv *inventory.Inventory, h services.Host) {
 	if h.Unread[services.RoutesPart] == "" {
 		return
 	}
-	if _, err := sites.Read(s.Isolated(), sites.Guests(s, inv)[h.Subject], h); !collect.CauseOf(err).IsLimit() {
+	if _, err := sites.Read(s.Isolated(), sites.Guests(s, inv)[h.Subject], h); !session.CauseOf(err).IsLimit() {
 		s.Miss(h.Node, err)
 	}
 }
 
 // ReportUnverifiedSites makes a result incomplete if a site was not probed, and the tables that would
 // have confirmed its guest's address could not be read.
-func ReportUnverifiedSites(s *collect.Session, inv *collect.Inventory, asked []*uptime.Site) {
+func ReportUnverifiedSites(s *session.Session, inv *inventory.Inventory, asked []*uptime.Site) {
 	quiet := s.Isolated()
 	for _, site := range asked {
 		guest := sites.Guests(s, inv)[site.Front.Host.Subject]
@@ -45,10 +46,10 @@ func ReportUnverifiedSites(s *collect.Session, inv *collect.Inventory, asked []*
 		if err != nil {
 			continue // which the guest's own survey reports
 		}
-		_, linksErr := collect.Hear(quiet, node, "addresses", parse.Links)
-		_, routesErr := collect.Hear(quiet, node, "routes", parse.Routes)
-		_, neighboursErr := collect.Hear(quiet, node, "neighbours", parse.Neighbours)
-		if err := cmp.Or(linksErr, routesErr, neighboursErr); !collect.CauseOf(err).IsLimit() {
+		_, linksErr := session.Hear(quiet, node, "addresses", parse.Links)
+		_, routesErr := session.Hear(quiet, node, "routes", parse.Routes)
+		_, neighboursErr := session.Hear(quiet, node, "neighbours", parse.Neighbours)
+		if err := cmp.Or(linksErr, routesErr, neighboursErr); !session.CauseOf(err).IsLimit() {
 			s.Miss(guest.Node, err)
 		}
 	}
@@ -72,7 +73,7 @@ func (w *TraceSource) reportFailedReads(outcome trace.Outcome) {
 		facts := w.Examined[m]
 		for _, gap := range slices.Concat(m.Gaps, facts.Record.Failures()) {
 			if !gap.Cause.IsLimit() {
-				w.Session.Miss("", (*collect.Error)(&gap))
+				w.Session.Miss("", (*session.Error)(&gap))
 			}
 		}
 	}

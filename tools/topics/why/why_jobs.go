@@ -7,7 +7,7 @@ import (
 
 	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/answer/scan"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -15,7 +15,7 @@ import (
 )
 
 // jobsNamed returns the backup and replication jobs that ID or job/ID means.
-func (w *TraceSource) jobsNamed(c *collect.Cluster, text string) (found []configured) {
+func (w *TraceSource) jobsNamed(c *inventory.Cluster, text string) (found []configured) {
 	id := strings.TrimPrefix(text, "job/")
 	for _, job := range show.Only(c.Cluster.BackupJobs, func(job parse.BackupJob) bool { return job.ID == id }) {
 		found = append(found, configuredBackup(job))

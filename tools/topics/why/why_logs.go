@@ -8,7 +8,6 @@ import (
 	"pvelens/tools/answer/evidence"
 	"pvelens/tools/answer/logquote"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/diagnosis"
@@ -16,6 +15,7 @@ import (
 	"pvelens/tools/model/phrase"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -44,12 +44,12 @@ const (
 )
 
 // addLogs is [DiagnosisReport.addEvidence] for a machine of which only the logs can be read.
-func (r *DiagnosisReport) addLogs(s *collect.Session, outcome trace.Outcome) evidence.Evidence {
+func (r *DiagnosisReport) addLogs(s *session.Session, outcome trace.Outcome) evidence.Evidence {
 	return r.selectEvidence(s, evidence.Facts{Outcome: outcome})
 }
 
 // selectEvidence quotes the logs along the path, or says how to allow that. Nothing is read after them.
-func (r *DiagnosisReport) selectEvidence(s *collect.Session, facts evidence.Facts) evidence.Evidence {
+func (r *DiagnosisReport) selectEvidence(s *session.Session, facts evidence.Facts) evidence.Evidence {
 	quotes, readings := logquote.Collect(s, facts.Outcome, logquote.ProbesOf(facts.Sites))
 	if m := facts.Outcome.Broken.Machine; m != nil && m.Guest != nil && m.State == services.Stopped {
 		quotes = append(r.quoteFailedStart(s, m), quotes...)
@@ -65,7 +65,7 @@ func (r *DiagnosisReport) selectEvidence(s *collect.Session, facts evidence.Fact
 }
 
 // quoteFailedStart returns the errors in the log of a stopped guest's last task, if that failed.
-func (r *DiagnosisReport) quoteFailedStart(s *collect.Session, m *locate.Machine) []logquote.Quote {
+func (r *DiagnosisReport) quoteFailedStart(s *session.Session, m *locate.Machine) []logquote.Quote {
 	excerpt := lastFailedTaskLog(s, m).Excerpt(logtext.Question{Now: s.Judged, Down: true})
 	if len(excerpt.Groups) == 0 {
 		return nil
@@ -76,19 +76,19 @@ func (r *DiagnosisReport) quoteFailedStart(s *collect.Session, m *locate.Machine
 }
 
 // describeReading says why some logs of a machine are missing. A failure makes the result incomplete.
-func (r *DiagnosisReport) describeReading(s *collect.Session, reading logquote.Reading) {
+func (r *DiagnosisReport) describeReading(s *session.Session, reading logquote.Reading) {
 	refusal := reading.Refusal
 	var reasons []string
 	for _, gap := range show.Only(reading.Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
-		if e := collect.AsError(gap.Err); e.Code == show.Refused {
+		if e := session.AsError(gap.Err); e.Code == show.Refused {
 			refusal = gap.Err
 		} else {
 			reasons = show.AppendOnce(reasons, gap.What+": "+e.Message)
-			reportFailure(s, reading.Machine, collect.Wrapf(gap.Err, "%s in %s", gap.What, reading.Machine.Who))
+			reportFailure(s, reading.Machine, session.Wrapf(gap.Err, "%s in %s", gap.What, reading.Machine.Who))
 		}
 	}
 	if refusal != nil && r.LogsOff == "" {
-		e := collect.AsError(refusal)
+		e := session.AsError(refusal)
 		r.LogsOff = show.Sentence(show.Join("; ", e.Message, e.Hint))
 		r.logAdvice = toolkit.LogAccessAdvice(e.Hint)
 	}
@@ -96,7 +96,7 @@ func (r *DiagnosisReport) describeReading(s *collect.Session, reading logquote.R
 		reasons = append(reasons, "the output of "+cmp.Or(show.Few(show.IDs(reading.Silent)), "its programs")+": "+noLineFound)
 	}
 	if reading.Damaged {
-		reportFailure(s, reading.Machine, collect.Errorf(show.Unsupported, "a part of the logs of %s was cut or unreadable", reading.Machine.Who))
+		reportFailure(s, reading.Machine, session.Errorf(show.Unsupported, "a part of the logs of %s was cut or unreadable", reading.Machine.Who))
 	}
 	if reading.Partial {
 		reasons = append(reasons, "the newest lines of a log: it was cut or unreadable, or may be overwritten from its start")
@@ -159,7 +159,7 @@ func describeErrors(q logquote.Quote, now time.Time, isOver bool) phrase.Clause 
 	return who.Does(since)
 }
 
-func (r *DiagnosisReport) quote(s *collect.Session, quotes []logquote.Quote) {
+func (r *DiagnosisReport) quote(s *session.Session, quotes []logquote.Quote) {
 	room := mostQuotedLines
 	for i, q := range quotes {
 		n := min(len(q.Groups), room)

@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/conclusion"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/watch"
@@ -19,7 +20,7 @@ import (
 
 // monitoredStart returns the date that a running monitor gives for an outage, which may be nil. A date from logs
 // would move with each restart of a program.
-func monitoredStart(s *collect.Session, outage *diagnosis.Outage) (diagnosis.Start, bool) {
+func monitoredStart(s *session.Session, outage *diagnosis.Outage) (diagnosis.Start, bool) {
 	if outage == nil || outage.OfCertificate || s.Source != "" {
 		return diagnosis.Start{}, false
 	}
@@ -32,8 +33,8 @@ func monitoredStart(s *collect.Session, outage *diagnosis.Outage) (diagnosis.Sta
 }
 
 // answerFromMonitor says what a running monitor knows of a site while no node answers. Otherwise it returns failure.
-func answerFromMonitor(s *collect.Session, name string, failure error) (*DiagnosisReport, error) {
-	if !watch.IsOutage(failure) || len(s.Nodes) == 0 || collect.LastInventory(s) != nil {
+func answerFromMonitor(s *session.Session, name string, failure error) (*DiagnosisReport, error) {
+	if !watch.IsOutage(failure) || len(s.Nodes) == 0 || inventory.Last(s) != nil {
 		return nil, failure
 	}
 	named, err := watch.PausesFor(s.Fleet, strings.TrimSpace(name)) // which knows the names of sites without SSH
@@ -82,8 +83,8 @@ func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
 }
 
 // ForAlert diagnoses a site for the monitor, and reports whether it is still down.
-func ForAlert(s *collect.Session, url string) (conclusion.Answer, bool) {
-	answer, err := diagnoseSubject(s, whyIn{Subject: collect.Text(url)})
+func ForAlert(s *session.Session, url string) (conclusion.Answer, bool) {
+	answer, err := diagnoseSubject(s, whyIn{Subject: inventory.Text(url)})
 	if err != nil {
 		return conclusion.Answer{}, false
 	}

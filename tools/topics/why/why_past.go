@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"pvelens/tools/answer/conclusion"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/timeline"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/changes"
@@ -20,7 +20,7 @@ import (
 )
 
 // diagnoseWithPast adds the uptime and the latest outages of the sites that were diagnosed.
-func diagnoseWithPast(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
+func diagnoseWithPast(s *session.Session, in whyIn) (*DiagnosisReport, error) {
 	r, err := diagnoseSubject(s, in)
 	if err != nil && s.Source == "" {
 		r, err = answerFromMonitor(s, string(in.Subject), err)
@@ -43,7 +43,7 @@ func diagnoseWithPast(s *collect.Session, in whyIn) (*DiagnosisReport, error) {
 }
 
 // addStart says when a running machine booted, and while its node still knows, how to see what led to that.
-func (r *DiagnosisReport) addStart(s *collect.Session, target locate.Target) {
+func (r *DiagnosisReport) addStart(s *session.Session, target locate.Target) {
 	m, booted := target.Machine, target.Machine.BootedAt
 	if m.Kind == services.Node && m.Site.Cluster != nil && m.Site.Cluster.Boot(m.Node) > 0 {
 		booted = time.Unix(m.Site.Cluster.Boot(m.Node), 0)

@@ -6,14 +6,17 @@ import (
 	"strings"
 
 	"pvelens/tools/answer/conclusion"
-	"pvelens/tools/collect"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/workloads"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -58,7 +61,7 @@ func (w *TraceSource) resolveSchedule(text string, notFound error) (resolvedSubj
 		machines = show.Only(machines, func(m *locate.Machine) bool { return m.State != services.Stopped })
 	}
 	jobs, unread := make([][]scheduledJob, len(machines)), make([]string, len(machines))
-	collect.Parallel(machines, func(i int, m *locate.Machine) {
+	concurrent.Parallel(machines, func(i int, m *locate.Machine) {
 		s := w.Session.Isolated()
 		report, err := schedulesOf(s, m)
 		jobs[i] = show.Each(report.Schedules, func(job workloads.Job) scheduledJob { return scheduledJob{job, m, report.Notes} })
@@ -73,37 +76,37 @@ func (w *TraceSource) resolveSchedule(text string, notFound error) (resolvedSubj
 	case len(found) == 1:
 		return resolvedSubject{diagnose: func() *DiagnosisReport { return found[0].diagnose(w.Session, unsearched) }}, nil
 	case len(found) > 1:
-		return resolvedSubject{}, collect.Ambiguous(text, show.Each(found, func(j scheduledJob) show.Choice {
+		return resolvedSubject{}, inventory.Ambiguous(text, show.Each(found, func(j scheduledJob) show.Choice {
 			name := j.Name + show.If(j.Kind == workloads.Timer, ".timer")
 			return show.Choice{Argument: j.selector(name), Label: show.ID(name) + j.machine.AsPlace()}
 		})...)
 	case notFound != nil:
 		return resolvedSubject{}, notFound
 	}
-	return resolvedSubject{}, collect.Errorf(show.NotFound, "no timer or cron job matches %s", show.Join("; not searched: ", show.Quote(text), unsearched)).
+	return resolvedSubject{}, session.Errorf(show.NotFound, "no timer or cron job matches %s", show.Join("; not searched: ", show.Quote(text), unsearched)).
 		WithHint("list_workloads shows the schedules of a machine")
 }
 
-func schedulesOf(s *collect.Session, m *locate.Machine) (workloads.Report, error) {
+func schedulesOf(s *session.Session, m *locate.Machine) (workloads.Report, error) {
 	query := workloadread.Query{Session: s}
 	switch {
 	case m.Guest != nil:
-		query.Place = collect.WithFallback(s, collect.NewDockerPlace(m.Guest))
+		query.Place = docker.WithFallback(s, docker.NewDockerPlace(m.Guest))
 	case m.Docker != nil:
-		query.Place = collect.NewDockerHost(m.Docker)
+		query.Place = docker.NewDockerHost(m.Docker)
 	default:
 		e, err := m.Site.Cluster.At(m.Node)
 		if err != nil {
 			return workloads.Report{}, err
 		}
-		query.Place = collect.NewDockerHost(e)
+		query.Place = docker.NewDockerHost(e)
 	}
 	report, err := query.Schedules()
 	return report.Cleaned(), err
 }
 
 // diagnose states what the scheduler records, which never shows that a run did its work.
-func (j scheduledJob) diagnose(s *collect.Session, unsearched string) *DiagnosisReport {
+func (j scheduledJob) diagnose(s *session.Session, unsearched string) *DiagnosisReport {
 	m := j.machine
 	kind, log := "cron job ", locate.Target{Machine: m}.Selector()
 	if j.Kind == workloads.Timer {

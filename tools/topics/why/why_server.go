@@ -10,14 +10,16 @@ import (
 	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/storages"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/userinput"
@@ -83,7 +85,7 @@ func (w *TraceSource) findRemote(text string) (r remote, found bool) {
 }
 
 // addStorage adds a storage with the nodes, guests and backup jobs that use it.
-func (w *TraceSource) addStorage(r *remote, c *collect.Cluster, storage parse.StorageConfig) {
+func (w *TraceSource) addStorage(r *remote, c *inventory.Cluster, storage parse.StorageConfig) {
 	r.storages = append(r.storages, clusterStorage{storage, w.Inv.Label(c)})
 	name := "storage " + show.ID(storage.ID) + show.If(storage.Disabled, ", which is disabled")
 	for _, h := range w.Directory.Hosts() {
@@ -123,7 +125,7 @@ func (r *remote) concerns(f judge.Finding) bool {
 // diagnoseRemote reports what a scan finds about a remote.
 func (w *TraceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 	served := show.Each(r.storages, func(st clusterStorage) string { return st.ID })
-	result, err := scan.Run(collect.FocusedOn(w.Session, nil, served...), toolkit.JudgeOf(w.Session))
+	result, err := scan.Run(storages.FocusedOn(w.Session, nil, served...), toolkit.JudgeOf(w.Session))
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +142,7 @@ func (w *TraceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 	for _, m := range r.clients {
 		record := result.Record.Only(m.Subject, m.Node)
 		for _, gap := range record.Failures() {
-			w.Session.Miss("", (*collect.Error)(&gap))
+			w.Session.Miss("", (*session.Error)(&gap))
 		}
 		facts := judge.DiagnosisFacts{Subject: m.Subject, Node: m.Node, Findings: result.Findings, Guests: result.Guests, Record: record, Leads: result.Leads}
 		for _, cause := range judge.Diagnose(facts).Causes {

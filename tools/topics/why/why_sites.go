@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/routine"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/collect/sites"
@@ -25,7 +25,7 @@ import (
 // askSites probes the known sites that lead to a target. The text only selects among them.
 // It also returns what was sent, unless the diagnosis is for an alert.
 func (w *TraceSource) askSites(t locate.Target, text string) ([]*uptime.Site, uptime.Exchanges) {
-	if !collect.AreProbesOn(w.Session) {
+	if !probes.AreOn(w.Session) {
 		return nil, nil
 	}
 	var meant routes.Site

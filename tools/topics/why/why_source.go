@@ -3,10 +3,14 @@ package why
 import (
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/hop"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/storages"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
+	"pvelens/tools/session"
 	"pvelens/tools/toolkit"
 )
 
@@ -14,20 +18,20 @@ import (
 type TraceSource struct{ trace.World }
 
 // NewTraceSource returns a source that runs a machine's checks when a trace asks for them.
-func NewTraceSource(s *collect.Session, inv *collect.Inventory, directory *locate.Directory) *TraceSource {
+func NewTraceSource(s *session.Session, inv *inventory.Inventory, directory *locate.Directory) *TraceSource {
 	w := &TraceSource{trace.World{
 		Session: s, Inv: inv, Directory: directory, Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
-			return examine(collect.ForService(s), inv, m)
+			return examine(storages.ForService(s), inv, m)
 		},
 	}}
 	w.Listed = w.deviceAsker()
 	return w
 }
 
-func examine(s *collect.Session, inv *collect.Inventory, m *locate.Machine) judge.DiagnosisFacts {
+func examine(s *session.Session, inv *inventory.Inventory, m *locate.Machine) judge.DiagnosisFacts {
 	if m.Guest != nil {
-		collect.ExpectCheckup(s, m.Guest)
+		vm.ExpectCheckup(s, m.Guest)
 	}
 	s.Reading("the checks of " + m.Who)
 	return scan.Examine(s, toolkit.JudgeOf(s), inv, focusOn(m))
@@ -44,17 +48,17 @@ func (w *TraceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
 	outline := *m // Enter rewrites m while the checks run
 	view := w.Session.Isolated()
 	if !target.IsMachine() {
-		view = collect.ForService(view)
+		view = storages.ForService(view)
 	}
 	// A runtime that hangs must leave time for the checks.
-	collect.Together(
+	concurrent.Together(
 		func() { w.Directory.Enter(m) },
 		func() { facts = examine(view, w.Inv, &outline) },
 	)
 	w.Session.Inherit(view)
 	for _, gap := range m.Gaps {
 		if !gap.Cause.IsLimit() {
-			w.Session.Miss("", (*collect.Error)(&gap))
+			w.Session.Miss("", (*session.Error)(&gap))
 		}
 	}
 	facts.Complete = w.Session.IsComplete()

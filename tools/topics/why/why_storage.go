@@ -8,8 +8,8 @@ import (
 	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/answer/trace"
-	"pvelens/tools/collect"
 	"pvelens/tools/collect/deps"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
@@ -17,7 +17,7 @@ import (
 )
 
 // storagesOn takes "" for every node.
-func (w *TraceSource) storagesOn(c *collect.Cluster, name, node string) []configured {
+func (w *TraceSource) storagesOn(c *inventory.Cluster, name, node string) []configured {
 	id, _ := w.Inv.StorageID(name)
 	kind, storages := "storage ", show.Only(c.Cluster.Storages, func(st parse.StorageConfig) bool { return st.ID == id })
 	if len(storages) == 0 {

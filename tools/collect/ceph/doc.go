@@ -1,0 +1,2 @@
+// Package ceph reads the health of a cluster's own Ceph.
+package ceph

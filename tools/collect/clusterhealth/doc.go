@@ -1,0 +1,2 @@
+// Package clusterhealth reads a cluster's quorum, replication, versions and clocks.
+package clusterhealth

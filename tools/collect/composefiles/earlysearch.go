@@ -1,0 +1,53 @@
+package composefiles
+
+import (
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/session"
+)
+
+// EarlySearch is for a call that will use [Read]. Its commands then run beside those that list containers.
+var EarlySearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: startSearch, OnListed: startMountSearch}
+
+// SparingSearch is [EarlySearch] for a call with more urgent requests to guest agents, of which a node runs only
+// four at once. In a VM that is new to it, the search begins only when it is asked for.
+var SparingSearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: withoutAgents(startSearch), OnListed: withoutAgents(startMountSearch)}
+
+func usesAgent(s *session.Session, p *docker.DockerPlace) bool {
+	return p.IsReadAsVM() && vm.MayBundle(s, p.Guest)
+}
+
+func withoutAgents(start docker.EarlyStep) docker.EarlyStep {
+	return func(s *session.Session, p *docker.DockerPlace) {
+		if !usesAgent(s, p) {
+			start(s, p)
+		}
+	}
+}
+
+// startInKnownVM saves a round in a VM that had containers at the last call. Its command
+// reads nothing unless Docker runs.
+func startInKnownVM(s *session.Session, p *docker.DockerPlace) {
+	if usesAgent(s, p) && docker.HadContainers(s, p) {
+		docker.ReadAhead(s, p, cacheComposeFiles)
+	}
+}
+
+func startSearch(s *session.Session, p *docker.DockerPlace) {
+	docker.ReadAhead(s, p, cacheComposeFiles)
+	docker.ReadAhead(s, p, cacheObjects)
+}
+
+// startMountSearch needs the list of containers, whose files show which further filesystems to search.
+func startMountSearch(s *session.Session, p *docker.DockerPlace) {
+	if p.HasRootDocker() && p.Guest != nil {
+		docker.ReadAhead(s, p, cacheSearch)
+	}
+}
+
+// These only fill the session's cache, from which a later reader also gets any error.
+func cacheComposeFiles(s *session.Session, p *docker.DockerPlace) {
+	_, _ = searchComposeFiles(s, p, usualSearch(p))
+}
+func cacheSearch(s *session.Session, p *docker.DockerPlace)  { _, _ = searchDisks(s, p, usualSearch(p)) }
+func cacheObjects(s *session.Session, p *docker.DockerPlace) { _, _ = readObjects(s, p) }

@@ -1,0 +1,78 @@
+package containerhistory
+
+import (
+	"os"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/history/statefile"
+	"pvelens/tools/model/stackstate"
+	"pvelens/tools/session"
+)
+
+// A storedList is what root's Docker last listed on a machine. It is never a source of facts about the present.
+type storedList struct {
+	// IDs are in the order of the list, and a guess at what the next one will have; see dockerbundles.go.
+	IDs []string `json:"ids"`
+	// FailedAt is when the bundle last failed for a reason that may last.
+	FailedAt time.Time `json:"failed_at,omitzero"`
+	// Seen has the containers of that list, followed by those of earlier ones.
+	Seen []SeenContainer `json:"seen,omitempty"`
+	// Stacks has those of the last inspection, followed by those that were taken down.
+	Stacks []stackstate.Seen `json:"stacks,omitempty"`
+}
+
+const bundlePause = 24 * time.Hour
+
+// Expected is nil if one command cannot inspect the containers, or if the file has been damaged.
+func (l storedList) Expected() []string {
+	if time.Since(l.FailedAt).Abs() < bundlePause {
+		return nil
+	}
+	const anyVMID = "100"
+	inspect := allowlist.ByID("lxc-docker-inspect")
+	if _, err := allowlist.Check(inspect.Role, inspect.Words(append([]string{anyVMID}, l.IDs...)...)...); err != nil {
+		return nil
+	}
+	return l.IDs
+}
+
+// ContainersFile is "" if no history is kept, and for a recording.
+func ContainersFile(s *session.Session, p *inventory.Place) string {
+	if s.Source != "" {
+		return ""
+	}
+	return p.ForSession().HistoryFile(s.Backend, "containers-%s.json")
+}
+
+func Load(s *session.Session, p *inventory.Place) storedList { return ReadList(ContainersFile(s, p)) }
+
+func ReadList(file string) (list storedList) {
+	if statefile.ReadJSON(file, statefile.LargestCache, &list) != nil {
+		return storedList{}
+	}
+	return list
+}
+
+// StoreList ignores errors. doctor reports them, and the ports and addresses in a stack's files stay taken without it.
+func StoreList(s *session.Session, file string, list storedList) {
+	if file != "" && os.MkdirAll(s.History, 0o700) == nil {
+		_ = statefile.Replace(file, "", statefile.JSON(list))
+	}
+}
+
+func PauseBundle(s *session.Session, p *inventory.Place) {
+	list := Load(s, p)
+	list.FailedAt = time.Now()
+	StoreList(s, ContainersFile(s, p), list)
+}
+
+// A SeenContainer is one that root's Docker has listed in some call.
+type SeenContainer struct {
+	Name     string    `json:"name"`
+	Stack    string    `json:"stack,omitempty"`
+	LastSeen time.Time `json:"last_seen"`
+	// Gone is set if a later list lacked it.
+	Gone bool `json:"gone,omitempty"`
+}

@@ -1,0 +1,2 @@
+// Package containerhistory stores what Docker last listed on each machine.
+package containerhistory

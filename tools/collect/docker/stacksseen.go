@@ -1,0 +1,69 @@
+package docker
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"pvelens/tools/collect/containerhistory"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/model"
+	"pvelens/tools/model/stackstate"
+	"pvelens/tools/session"
+	"pvelens/tools/show"
+)
+
+// LoadSeenStacks returns the stacks that calls have seen in root's Docker on a machine. It sends nothing.
+func LoadSeenStacks(s *session.Session, p *DockerPlace) []stackstate.Seen {
+	list := containerhistory.ReadList(seenFile(s, p))
+	return show.Each(list.Stacks, func(stack stackstate.Seen) stackstate.Seen {
+		for _, c := range list.Seen { // a call that only lists containers renews just these
+			if c.Stack == stack.Name && c.LastSeen.After(stack.LastSeen) {
+				stack.LastSeen = c.LastSeen
+			}
+		}
+		return show.Cleaned(stack)
+	})
+}
+
+// rememberStacks is for a place whose containers have been inspected.
+func rememberStacks(s *session.Session, p *DockerPlace) {
+	if p.ListsDocker() {
+		changeStacks(s, p, func(stacks []stackstate.Seen) []stackstate.Seen {
+			return stackstate.Learn(stacks, p.Containers, s.Begun.UTC().Truncate(time.Second))
+		})
+	}
+}
+
+// RememberStackFiles stores which stacks have lost their files, for the calls that cannot tell.
+func RememberStackFiles(s *session.Session, p *DockerPlace, checked []stackstate.Seen) {
+	changeStacks(s, p, func(stacks []stackstate.Seen) []stackstate.Seen {
+		return show.Each(stacks, func(stack stackstate.Seen) stackstate.Seen {
+			stack.FilesGone = model.ValueOr(model.Find(checked, func(c stackstate.Seen) bool { return c.Name == stack.Name }), stack).FilesGone
+			return stack
+		})
+	})
+}
+
+func changeStacks(s *session.Session, p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {
+	file := seenFile(s, p)
+	if file == "" {
+		return
+	}
+	list := containerhistory.ReadList(file)
+	isSame := func(a, b stackstate.Seen) bool {
+		isRecent := a.LastSeen.Sub(b.LastSeen).Abs() < inventory.SeenPrecision
+		a.LastSeen = b.LastSeen
+		return isRecent && bytes.Equal(jsonOf(a), jsonOf(b))
+	}
+	if stacks := change(list.Stacks); !slices.EqualFunc(list.Stacks, stacks, isSame) {
+		list.Stacks = stacks
+		containerhistory.StoreList(s, file, list)
+	}
+}
+
+func jsonOf(stack stackstate.Seen) []byte {
+	text, _ := json.Marshal(stack) // all its fields encode
+	return text
+}

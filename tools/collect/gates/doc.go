@@ -1,0 +1,2 @@
+// Package gates asks the gates of hosts for their versions.
+package gates

@@ -1,0 +1,2 @@
+// Package guestlogins tests the SSH destinations of guests.
+package guestlogins

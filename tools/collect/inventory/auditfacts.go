@@ -1,0 +1,32 @@
+package inventory
+
+import (
+	"pvelens/tools/model"
+	"pvelens/tools/parse"
+	"pvelens/tools/session"
+)
+
+// AuditFactsOf returns what a cluster's files say about the given guests, which must have a
+// configuration. It sends no command.
+func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Place) *model.AuditFacts {
+	facts := &model.AuditFacts{
+		Name:      inv.Label(c),
+		Firewalls: c.Firewalls,
+		Nodes:     map[string]model.AuditNode{},
+		Named:     map[string][]parse.NamedAddress{},
+		Now:       s.Judged,
+		Whole:     c.Has(NeedConfigs) && model.Quorate(c.State) && len(places) == len(c.State.Guests),
+	}
+	for _, p := range places {
+		guest := model.AuditGuest{GuestLook: p.Filed()}
+		guest.Now = s.Judged
+		facts.Guests = append(facts.Guests, guest)
+		if p.Config.BadLines > 0 {
+			facts.Whole = false
+		}
+	}
+	if c.Cluster != nil && c.Has(NeedCluster) {
+		facts.Replication = c.Cluster.ReplicationJobs
+	}
+	return facts
+}

@@ -1,0 +1,2 @@
+// Package lxc reads running LXC guests, from their node wherever that is possible.
+package lxc

@@ -1,0 +1,2 @@
+// Package probes verifies that a machine has an address, and probes its sites there.
+package probes

@@ -1,0 +1,2 @@
+// Package proxyfiles reads the filtered configuration of reverse proxies.
+package proxyfiles

@@ -1,0 +1,2 @@
+// Package tunnelfiles reads the filtered configuration and state of cloudflared.
+package tunnelfiles

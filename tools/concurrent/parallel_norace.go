@@ -1,0 +1,5 @@
+//go:build !race
+
+package concurrent
+
+const detectsRaces = false
