@@ -25,7 +25,8 @@ var waysOut = []struct {
 	},
 	{regexp.MustCompile(`"oras\.land/`), "tools/collect/registry/remote.go"},
 	{regexp.MustCompile(`ProbeTarget\{|\.request\b[\w.]* =`), "transport/probetarget.go"},
-	{regexp.MustCompile(`\.CheckProbe\(|Pool\.(Probe|LookUp)\b`), "tools/collect/probe.go"},
+	{regexp.MustCompile(`\.CheckProbe\(|[Pp]ool\.(Probe|LookUp)\b`), "tools/session/prober.go"},
+	{regexp.MustCompile(`[Pp]ool\.Run\(`), "tools/session/send.go"},
 }
 
 func TestNothingElseConnects(t *testing.T) {

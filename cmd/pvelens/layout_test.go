@@ -72,6 +72,7 @@ var stages = []stage{
 	{"profiles transport", false},
 	{"tools/history/", false},
 	{"tools/notify", false},
+	{"tools/concurrent tools/session", false},
 	{"tools/collect/", false},
 	{"tools/diagnosis", true},
 	{"tools/answer/", false},
@@ -90,7 +91,9 @@ const (
 	// alsoPure are the pure packages of the other stages.
 	alsoPure = "tools/answer/conclusion tools/history/sitealert"
 	// impure are the ways to a file or a host, which a pure package may not import even for a type.
-	impure = "net net/http os os/exec profiles transport tools/collect tools/history tools/history/statefile tools/notify tools/answer/scan"
+	impure = "net net/http os os/exec profiles transport tools/session tools/collect tools/history tools/history/statefile tools/notify tools/answer/scan"
+	// readsHosts are the packages through which others ask a node.
+	readsHosts = "tools/session tools/collect"
 	// frontEnds show what the tools return, and open their sessions. They collect nothing themselves.
 	frontEnds = "cmd/pvelens tools/mcp tools/web"
 )
@@ -101,13 +104,19 @@ var importsOnly = map[string]string{
 	"profiles":         "tools/desktop tools/userinput",
 	"transport":        "allowlist profiles tools/desktop",
 	"cmd/pvelens-gate": "allowlist",
+	"tools/session":    "allowlist profiles transport tools/concurrent tools/show tools/history/statefile tools/parse/ tools/model/",
+	"tools/concurrent": "",
 	"tools/desktop":    "",
 	"tools/userinput":  "",
 }
 
+// judgingCollectors are those that the architecture page names. No other collector may import judge.
+const judgingCollectors = "addressbook guestupdates portusers routine sitecheck survey"
+
 // importedOnlyBy has the packages that only some of their own and later stages may import.
 var importedOnlyBy = map[string]string{
-	"transport": "tools/collect tools/recording/replay tools/tests/collecttest tools/collect/imagecheck tools/collect/registry tools/collect/vmssh " +
+	"transport": "tools/session tools/recording/replay tools/tests/collecttest tools/collect/imagecheck tools/collect/registry tools/collect/vmssh " +
+		"tools/collect/backupdata tools/collect/inventory tools/collect/lxc tools/collect/probes tools/collect/rawlogs tools/collect/vm " + // for types
 		"tools/monitor " + topics + "setup cmd/pvelens",
 	"tools/collect/registry": "tools/collect/imagecheck",
 	"tools/collect/vmssh":    topics + "setup",
@@ -118,17 +127,16 @@ var importedOnlyBy = map[string]string{
 	"tools/notify":           "cmd/pvelens",
 }
 
-// neverImports keeps the packages that store, send or serve results from asking a node, and collect from judging.
+// neverImports keeps the packages that store, send or serve results from asking a node.
 var neverImports = map[string]string{
-	"tools/history":           "tools/collect",
-	"tools/notify":            "tools/collect",
-	"tools/recording":         "tools/collect",
-	"tools/web":               "tools/collect",
-	"fixtures":                "tools/collect",
-	"tools/collect/registry":  "tools/collect",
-	"tools/collect/sitelog":   "tools/collect",
-	"tools/history/statefile": "tools/collect",
-	"tools/collect":           "tools/judge",
+	"tools/history":           readsHosts,
+	"tools/notify":            readsHosts,
+	"tools/recording":         readsHosts,
+	"tools/web":               readsHosts,
+	"fixtures":                readsHosts,
+	"tools/collect/registry":  readsHosts,
+	"tools/collect/sitelog":   readsHosts,
+	"tools/history/statefile": readsHosts,
 }
 
 // topicImports says why one topic imports another. Every topic may import lookup, which resolves names.
@@ -200,6 +208,8 @@ func objection(name, importPath string) string {
 		return "see importsOnly"
 	case isAmong(neverImports[name], imported):
 		return "see neverImports"
+	case isAmong("tools/collect/", name) && imported == "tools/judge" && !isAmong(judgingCollectors, path.Base(name)):
+		return "see judgingCollectors"
 	case stageOf(imported) > stageOf(name):
 		return "that is of a later stage"
 	case isAmong(frontEnds, name) && strings.HasPrefix(imported, "tools/collect/") && imported != "tools/collect/addressbook": // whose types init asks about
@@ -247,6 +257,8 @@ func TestTheLayoutRefusesImports(t *testing.T) {
 		"tools/web github.com/modelcontextprotocol/go-sdk/mcp", "tools/web pvelens/tools/mcp", "tools/web pvelens/tools/collect",
 		"tools/toolkit pvelens/tools/topics/why", "tools/notify pvelens/tools/topics/why", "cmd/pvelens pvelens/tools/collect/survey",
 		"tools/topics/storage pvelens/tools/topics/nodes", "tools/topics/nodes pvelens/fixtures", "tools unsafe",
+		"tools/session pvelens/tools/collect/inventory", "tools/session pvelens/tools/judge", "tools/collect/docker pvelens/transport",
+		"tools/collect pvelens/tools/judge", "tools/collect/docker pvelens/tools/judge", "tools/web pvelens/tools/session",
 	} {
 		if name, imported, _ := strings.Cut(pair, " "); stageOf(name) < 0 || objection(name, imported) == "" {
 			t.Errorf("%s may import %s, or has no stage", name, imported)
@@ -277,6 +289,7 @@ var oneFile = map[string][]string{
 	"syscall.Exec":   {"cmd/pvelens-gate/main.go"},                                                            // the gate starts itself as root
 	"os.Rename(":     {"profiles/replacefile.go", "transport/auditrotate.go", "cmd/pvelens/service_start.go"}, // the last two move a file aside
 	`"oras.land/`:    {"tools/collect/registry/remote.go"},                                                    // which gives it no other way to the network than transport
+	"transport.New(": {"cmd/pvelens/env.go", "tools/recording/replay/replay.go"},                              // any other pool would bypass the session
 	"ForkExec(":      nil,
 	"StartProcess(":  nil,
 	`"plugin"`:       nil,
