@@ -124,6 +124,12 @@ func TestDocsProbeReview(t *testing.T) {
 		"That is %d words, or %d minutes at the pace of the short review, without the helpers that they call.\n", n, minutesToRead(n)))
 }
 
+func TestDocsGuardReview(t *testing.T) {
+	n := assignedWords(t, "Reviewing the guards")
+	keepCurrent(t, "../SECURITY.md", "guard-review-size", fmt.Sprintf(
+		"That is %d words, or %d minutes at the pace of the short review, without the helpers that they call.\n", n, minutesToRead(n)))
+}
+
 // TestDocsAudits keeps the sizes of the three reviews current.
 func TestDocsAudits(t *testing.T) {
 	sources := func(dir string) []string {
@@ -137,6 +143,7 @@ func TestDocsAudits(t *testing.T) {
 	}{
 		{"The commands, patterns and other data in `allowlist`", dataFiles},
 		{"The logic in `allowlist`", slices.DeleteFunc(sources("."), func(name string) bool { return slices.Contains(dataFiles, name) })},
+		{"The guards and routes in `tools/session`", sources("../tools/session")},
 		{"SSH, probes and the audit log in `transport`", sources("../transport")},
 		{"The gate in `cmd/pvelens-gate`, and its installer", append(sources("../cmd/pvelens-gate"), "../cmd/pvelens/gate_install.sh")},
 	} {
