@@ -32,6 +32,7 @@ var composed = map[string][]string{
 	`"lxc-"+string(filter)`: {
 		"lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-config", "lxc-container-config",
 	},
+	`"lxc-" + id`:                  {"lxc-ping", "lxc-neighbours"},
 	`"lxc-dhcp-"`:                  {"lxc-dhcp-kea", "lxc-dhcp-adguard"},
 	`"dhcp", "config"`:             {"qemu-dhcp-config"},
 	`"proxy", "config"`:            {"qemu-proxy-config"},
@@ -69,14 +70,12 @@ var composed = map[string][]string{
 	`"-cgroup"`:                    {"lxc-cgroup", "qemu-cgroup"},
 	`"-interfaces"`:                {"lxc-interfaces", "qemu-interfaces"},
 	`"-history"`:                   {"lxc-history", "qemu-history"},
-	`"host-"+form`:                 {"host-services", "host-sockets"},
-	`"qemu-"+form`:                 {"qemu-services", "qemu-sockets", "qemu-programs"},
 	`"image-inspect"`: {
 		"lxc-docker-image-inspect", "qemu-docker-image-inspect", "host-docker-image-inspect",
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
 		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
-	`p.Place.Type + "-" + command`: {
+	`p.Kind() + "-" + command`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files", "qemu-podman-storage",
 		"lxc-docker-groups", "qemu-docker-groups", "host-docker-groups",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
