@@ -148,6 +148,9 @@ func Check(role Role, words ...string) (Command, error) {
 	refusal := noForm()
 	for i := range forms {
 		f := &forms[i]
+		if !f.hasLiterals(words, fixedLiterals[i]) {
+			continue
+		}
 		bad, fits := f.match(words)
 		if !fits {
 			continue
@@ -171,7 +174,7 @@ func malformed(words []string) *Refusal {
 		return &Refusal{Class: Empty, Rule: "the command is empty"}
 	}
 	for _, w := range words {
-		if b := firstByte(w, unprintable); b != "" {
+		if b := firstUnprintable(w); b != "" {
 			return &Refusal{Class: BadByte, Rule: "arguments must be printable ASCII", Len: len(w), Byte: b}
 		}
 		if len(w) > maxWord {
@@ -194,21 +197,29 @@ func (f Form) SentTo(role Role) bool {
 	return role == Both
 }
 
+// fixedLiterals has, for each form, the positions of its literal words before any argument repeats.
+var fixedLiterals = func() [][]int {
+	all := make([][]int, len(forms))
+	for i, f := range forms {
+		for at, pattern := range f.Argv {
+			if isLiteral(pattern) {
+				all[i] = append(all[i], at)
+			} else if repeatingSlot(pattern) != nil {
+				break
+			}
+		}
+	}
+	return all
+}()
+
+// hasLiterals is a shortcut that rules out most forms. It permits nothing: match compares every word.
+func (f *Form) hasLiterals(words []string, positions []int) bool {
+	return len(words) >= len(f.Argv) && !slices.ContainsFunc(positions, func(at int) bool { return words[at] != f.Argv[at] })
+}
+
 // match reports whether the literal parts of f fit words; bad is the first value
 // that breaks its slot's rule, or nil.
 func (f *Form) match(words []string) (bad *Refusal, fits bool) {
-	if len(words) < len(f.Argv) {
-		return nil, false
-	}
-	for i, pattern := range f.Argv { // a shortcut: most forms differ before any argument repeats
-		if isLiteral(pattern) {
-			if words[i] != pattern {
-				return nil, false
-			}
-		} else if repeatingSlot(pattern) != nil {
-			break
-		}
-	}
 	argv := stretch(f.Argv, len(words))
 	if argv == nil {
 		return nil, false
@@ -223,7 +234,7 @@ func (f *Form) match(words []string) (bad *Refusal, fits bool) {
 			switch before, again := first[v.slot.name]; {
 			case bad != nil:
 			case !v.slot.holds(v.text):
-				bad = &Refusal{Class: BadSlot, Slot: v.slot.name, Rule: v.slot.rule, Len: len(v.text), Byte: firstByte(v.text, syntax)}
+				bad = &Refusal{Class: BadSlot, Slot: v.slot.name, Rule: v.slot.rule, Len: len(v.text), Byte: firstSyntax(v.text)}
 			case again && v.text != before && v.slot.most == 1: // what is looked at first must be what is read
 				bad = &Refusal{Class: BadSlot, Slot: v.slot.name, Rule: "must have the same value in every argument", Len: len(v.text)}
 			default:

@@ -204,7 +204,7 @@ func TestSlotsAdmitNoSyntax(t *testing.T) {
 				c := string([]byte{byte(b)})
 				for i := range len(v) + 1 {
 					for _, changed := range []string{v[:i] + c + v[i:], v[:i] + c + v[min(i+1, len(v)):]} {
-						if s.holds(changed) && (changed[0] == '-' || quote(changed) != changed || syntax(rune(b))) {
+						if s.holds(changed) && (changed[0] == '-' || quote(changed) != changed || firstSyntax(c) != "") {
 							t.Errorf("%s: admits %q", s.name, changed)
 						}
 					}

@@ -58,18 +58,23 @@ func unicast(v string) bool {
 	return !a.IsUnspecified() && !a.IsLoopback() && !a.IsMulticast()
 }
 
-// firstByte returns the first byte of w for which odd holds, as \xNN, or "".
-func firstByte(w string, odd func(rune) bool) string {
-	if i := strings.IndexFunc(w, odd); i >= 0 {
-		return fmt.Sprintf(`\x%02x`, w[i])
+// firstUnprintable returns the first byte of w that is not printable ASCII, as \xNN, or "".
+func firstUnprintable(w string) string {
+	for _, b := range []byte(w) {
+		if b < ' ' || b > '~' {
+			return fmt.Sprintf(`\x%02x`, b)
+		}
 	}
 	return ""
 }
 
-func unprintable(r rune) bool { return r < ' ' || r > '~' }
-
-// syntax is what no slot admits.
-func syntax(r rune) bool { return !strings.ContainsRune(alnum+"._:@-", r) }
+// firstSyntax returns the first byte of w that no slot admits, as \xNN, or "".
+func firstSyntax(w string) string {
+	if rest := strings.TrimLeft(w, alnum+"._:@-"); rest != "" {
+		return fmt.Sprintf(`\x%02x`, rest[0])
+	}
+	return ""
+}
 
 // repeatingSlot returns the slot that lets an argument repeat, or nil.
 func repeatingSlot(pattern string) *slot {
