@@ -118,7 +118,7 @@ func (a *app) finish(c *cobra.Command) {
 	r := recordOf(c)
 	c.Aliases, c.GroupID = r.aliases, string(r.group)
 	c.Short = cmp.Or(r.title, c.Short)
-	c.Long = folded(asCommands(cmp.Or(r.help, c.Long))) + topicsHelp(c)
+	c.Long = cmp.Or(r.help, c.Long)
 	c.Example = strings.Join(show.Each(r.examples, func(args string) string { return "  " + show.Join(" ", c.CommandPath(), args) }), "\n")
 	if c.HasParent() { // there, -v is --version
 		c.Flags().BoolVarP(&a.why, "verbose", "v", a.why, "")
@@ -141,6 +141,9 @@ func (a *app) finish(c *cobra.Command) {
 		a.finish(sub)
 	}
 }
+
+// longHelp is a command's description as it is printed. Making all of them would slow every start.
+func longHelp(c *cobra.Command) string { return folded(asCommands(c.Long)) + topicsHelp(c) }
 
 // folded breaks a help text into lines that any terminal shows whole.
 func folded(text string) string {

@@ -134,7 +134,7 @@ func hideToolNames(root *cobra.Command, args []string) {
 
 func rootHelp(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString(root.Long + usageHelp)
+	b.WriteString(longHelp(root) + usageHelp)
 	under := func(h heading) []*cobra.Command {
 		return show.Only(root.Commands(), func(c *cobra.Command) bool {
 			return isListed(c) && !isToolName(c) && recordOf(c).firstScreen.under == h
@@ -161,7 +161,7 @@ func rootHelp(root *cobra.Command) string {
 }
 
 func commandHelp(c *cobra.Command) string {
-	text := strings.TrimSpace(cmp.Or(c.Long, c.Short)) + "\n"
+	text := strings.TrimSpace(cmp.Or(longHelp(c), c.Short)) + "\n"
 	section := func(title, body string) {
 		if body != "" {
 			text += "\n" + title + ":\n" + strings.TrimRight(body, "\n") + "\n"
@@ -227,7 +227,7 @@ func commandList(commands []*cobra.Command) (text string) {
 
 // topicsHelp describes the topics among which the user of a command chooses.
 func topicsHelp(c *cobra.Command) (text string) {
-	if topic := paramOf(c, "topic"); topic != nil && !c.Flags().Changed("topic") {
+	if topic := paramOf(c, "topic"); topic != nil && recordOf(c).preset["topic"] == "" {
 		text = "\n\nTopics:"
 		for _, name := range topic.Enum {
 			text += fmt.Sprintf("\n  %-19s%s", name, cmp.Or(topicTitles[name], "See `pvelens "+commandOfTopic(name)+"`"))

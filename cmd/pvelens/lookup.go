@@ -65,7 +65,7 @@ func entries(root *cobra.Command) (all []entry) {
 		case isToolName(c) && recordOf(c).help == "": // an everyday command has its answer
 		default:
 			e.titleRank = show.Either(isToolName(c) || needsName(c), inTitle-1, inTitle)
-			e.text, _, _ = strings.Cut(c.Long, "\n\n")
+			e.text, _, _ = strings.Cut(longHelp(c), "\n\n")
 		}
 		all = append(all, e)
 		if e.text != "" {

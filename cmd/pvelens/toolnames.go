@@ -25,7 +25,7 @@ var toolMention = regexp.MustCompile("`?\\b([a-z]+(?:_[a-z]+)+)\\b( --[a-z-]+ [a
 // instead of tools.
 func asCommands(text string) string {
 	text = strings.ReplaceAll(text, "detail=detailed", "--detail detailed")
-	if !strings.Contains(text, "_") { // every start converts all help texts
+	if !strings.Contains(text, "_") {
 		return text
 	}
 	all := tools.All()
