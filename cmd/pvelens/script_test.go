@@ -9,7 +9,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"pvelens/cmd/pvelens/heap"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/monitor"
 )
 
 func TestMain(m *testing.M) {
@@ -22,7 +24,9 @@ func TestMain(m *testing.M) {
 	// The golden screens are in this zone. It must be set before any goroutine starts, because
 	// every call of time.Now reads it.
 	time.Local = time.FixedZone("CET", 3600)
+	heap.StopTuning()
 	testbed.CollectGarbageRarely()
+	monitor.ReleaseMemory = func() {}
 	testscript.Main(m, map[string]func(){
 		"busy": busy,
 		"pvelens": func() {

@@ -24,6 +24,11 @@ func init() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(firstPercent)
 		garbage := new(*byte) // with a pointer, so that it shares its block with nothing
-		runtime.AddCleanup(garbage, func(percent int) { debug.SetGCPercent(percent) }, laterPercent)
+		afterFirstCollection = runtime.AddCleanup(garbage, func(percent int) { debug.SetGCPercent(percent) }, laterPercent)
 	}
 }
+
+var afterFirstCollection runtime.Cleanup
+
+// StopTuning is for a test program that sets the collector itself, before the first collection.
+func StopTuning() { afterFirstCollection.Stop() }
