@@ -50,7 +50,7 @@ func CurrentKey(key string) string {
 	switch {
 	case !isRemoved:
 		return key
-	case !slot.MatchString(strings.Join(allowlist.ByID(next.id).Argv, " ")):
+	case keyParametersOf(next.id) == nil:
 		return next.id
 	}
 	return next.id + strings.TrimPrefix(key, id)
