@@ -56,6 +56,9 @@ func (c Command) Values() map[string][]string {
 	}
 	argv := stretch(forms[c.form-1].Argv, len(c.words))
 	for i, w := range c.words {
+		if w == argv[i] { // a literal, since no slot admits a brace
+			continue
+		}
 		values, _ := matchWord(argv[i], w)
 		for _, v := range values {
 			if name := strings.Trim(v.slot.name, "{}"); out[name] == nil || v.slot.most > 1 {

@@ -9,7 +9,7 @@ import (
 
 // Nothing a caller holds changes the table or a Command.
 func TestCommandCannotBeForged(t *testing.T) {
-	before := Hash()
+	before := hashOfTable()
 	c, err := Check(PVE, "/usr/sbin/qm", "list")
 	if err != nil {
 		t.Fatal(err)
@@ -17,8 +17,8 @@ func TestCommandCannotBeForged(t *testing.T) {
 	c.Argv()[1] = "destroy"
 	c.Form().Argv[1] = "destroy"
 	Forms()[0].Argv[0] = "/bin/sh"
-	if c.Line() != "/usr/sbin/qm list" || Hash() != before {
-		t.Errorf("line %q, table changed: %v", c.Line(), Hash() != before)
+	if c.Line() != "/usr/sbin/qm list" || hashOfTable() != before {
+		t.Errorf("line %q, table changed: %v", c.Line(), hashOfTable() != before)
 	}
 	words := []string{"/usr/sbin/qm", "list"}
 	c, _ = Check(PVE, words...)
@@ -181,25 +181,25 @@ func TestHashCoversWhatIsEnforced(t *testing.T) {
 			t.Errorf("%s: the form's hash stays", name)
 		}
 	}
-	form, before := forms[1].hash(), Hash()
+	form, before := forms[1].hash(), hashOfTable()
 	for i := range slots {
 		old := slots[i]
 		for name, change := range map[string]func(*slot){
 			"shape": func(s *slot) { s.shape += "-" }, "most": func(s *slot) { s.most++ }, "rule": func(s *slot) { s.rule += "x" },
 		} {
-			if change(&slots[i]); Hash() == before {
+			if change(&slots[i]); hashOfTable() == before {
 				t.Errorf("%s: the hash does not cover %s", old.name, name)
 			}
 			slots[i] = old
 		}
 	}
 	sudoWords[1] = "-N"
-	if Hash() == before {
+	if hashOfTable() == before {
 		t.Error("the hash does not cover the prefixes")
 	}
 	sudoWords[1] = "-n"
-	if Hash() != before || forms[1].hash() != form || len(before) != 64 {
-		t.Errorf("the hash is not stable: %s, %s", before, Hash())
+	if hashOfTable() != before || Hash() != before || forms[1].hash() != form || len(before) != 64 {
+		t.Errorf("the hash is not stable: %s, %s", before, hashOfTable())
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -352,7 +353,11 @@ func SlotsWithin(allow Reach) [][2]string {
 // Hash is the SHA-256 of everything that is enforced, in hex: the forms, the
 // slots, the prefixes, the limits of a line and the level reports. Two programs with the same hash
 // permit the same commands.
-func Hash() string {
+func Hash() string { return hashOnce() }
+
+var hashOnce = sync.OnceValue(hashOfTable)
+
+func hashOfTable() string {
 	h := sha256.New()
 	for _, prefix := range []argv{guestWords, vmWords, runtimeWords, timeoutWords, sudoWords, fileMemoryWords, storageMemoryWords} {
 		fmt.Fprintf(h, "%q ", []string(prefix))
