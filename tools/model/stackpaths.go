@@ -61,8 +61,7 @@ func managedMounts(c Container, all []Container) (mounts []managedMount) {
 		return nil
 	}
 	for _, other := range all {
-		manager := managerOf(directory, other)
-		if manager == "" || other.Project == c.Project {
+		if other.Project == c.Project {
 			continue
 		}
 		var deepest parse.ContainerMount
@@ -71,10 +70,14 @@ func managedMounts(c Container, all []Container) (mounts []managedMount) {
 				deepest = m
 			}
 		}
+		if !path.IsAbs(deepest.Source) {
+			continue
+		}
+		manager := managerOf(directory, other)
 		mount := managedMount{manager, CleanPath(deepest.Source), CleanPath(deepest.Destination)}
 		// If the manager's own project is there too, the machine has a directory of the same name.
 		isAmbiguous := manager != Portainer && (mount.source == mount.target || Below(CleanPath(other.WorkingDir), mount.target))
-		if path.IsAbs(mount.source) && !isAmbiguous && !slices.Contains(mounts, mount) {
+		if manager != "" && !isAmbiguous && !slices.Contains(mounts, mount) {
 			mounts = append(mounts, mount)
 		}
 	}
