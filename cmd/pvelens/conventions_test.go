@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 )
 
@@ -76,6 +77,7 @@ func TestEveryScreenFollowsTheConventions(t *testing.T) {
 			continue
 		}
 		t.Run(c.Name(), func(t *testing.T) {
+			testbed.QuickOneIn(t, 4)
 			t.Parallel()
 			calls := []string{""}
 			for _, args := range recordOf(c).examples {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -40,12 +41,15 @@ func TestExamplesWork(t *testing.T) {
 		if !isLookup(c) || !isToolName(c) && toolkit.CommandNamed(c.Name()).Tool != recordOf(c).tool.Name {
 			continue
 		}
-		for example := range strings.Lines(c.Example) {
-			line, _, _ := strings.Cut(strings.TrimPrefix(example, "  pvelens "), " > ")
-			if _, out, errs := onDemo(t, strings.ReplaceAll(line, "'", "")); out == "" {
-				t.Errorf("%s: %s", line, errs)
+		t.Run(c.Name(), func(t *testing.T) {
+			testbed.QuickOneIn(t, 4)
+			for example := range strings.Lines(c.Example) {
+				line, _, _ := strings.Cut(strings.TrimPrefix(example, "  pvelens "), " > ")
+				if _, out, errs := onDemo(t, strings.ReplaceAll(line, "'", "")); out == "" {
+					t.Errorf("%s: %s", line, errs)
+				}
 			}
-		}
+		})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 )
 
@@ -39,6 +40,7 @@ func TestEveryLimitedListCountsWhatMatchedAndSaysOnceThatItIsCut(t *testing.T) {
 	judgeOnlyTheirPage := []string{"capacity", "sensors", "get-node-capacity", "pending-updates", "updates"}
 	for _, line := range limitedLists(t) {
 		t.Run(line, func(t *testing.T) {
+			testbed.QuickOneIn(t, 4)
 			t.Parallel()
 			page := pageOnDemo(t, line+" --limit 1")
 			if page.Total < 2 || page.Returned != 1 || !page.Truncated || page.Next == nil || *page.Next != 1 {

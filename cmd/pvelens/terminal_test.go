@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/status"
@@ -34,6 +35,9 @@ func TestTerminal(t *testing.T) {
 		for _, width := range []int{80, 100, 160} {
 			name := strings.ReplaceAll(words, " ", "_") + "-" + strconv.Itoa(width) + ".txt"
 			t.Run(name, func(t *testing.T) {
+				if width != 80 && !*update {
+					testbed.QuickOneIn(t, 6)
+				}
 				var out, errs bytes.Buffer
 				run(t.Context(), strings.Fields("--profile demo "+words), stdio{out: &out, err: &errs}, func(v string) string {
 					return map[string]string{"COLUMNS": strconv.Itoa(width), "XDG_STATE_HOME": state, "PVELENS_HOME": state}[v]

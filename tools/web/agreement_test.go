@@ -125,6 +125,9 @@ func TestOneThingHasOneStateAndOneSeverity(t *testing.T) {
 		"demo": demoEnv(t, fixtures.HomelabOnline()), "a node offline": demoEnv(t, fixtures.Homelab()),
 		"usual": envOf(t, scenarios.Cluster(t, "usual-homelab")), "stacks": envOf(t, scenarios.Cluster(t, "stacks-in-all-states")),
 	} {
+		if name != "demo" && testbed.IsQuick() {
+			continue
+		}
 		r := call(t, env, homelab.ReportTool, `{}`).(*judge.Report)
 		page, graph := written(t, r), r.Topology.Graph()
 		if name == "demo" && !slices.ContainsFunc(r.Sites, uptime.Row.IsOutage) {
