@@ -11,8 +11,9 @@ build:
     CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -funcalign=16" -o pvelens ./cmd/pvelens
     CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w -funcalign=16" -o pvelens-gate ./cmd/pvelens-gate
 
+# without inlining, which nearly halves the compiling after an edit
 test:
-    go test ./...
+    go test '-gcflags=pvelens/...=-l -dwarf=false' ./...
 
 # run the allowlist against real programs, in namespaces, and fail on any undeclared effect
 trace:

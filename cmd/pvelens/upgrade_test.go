@@ -16,6 +16,7 @@ import (
 
 // buildLastRelease builds its programs from the git history into dir/COMMIT.
 // With -trimpath, the build cache holds their packages whatever the temporary directory.
+// Without inlining, they compile in about half the time.
 func buildLastRelease(t *testing.T, dir string) {
 	t.Helper()
 	commit := string(lastRelease(t))
@@ -24,7 +25,7 @@ func buildLastRelease(t *testing.T, dir string) {
 	}
 	source := t.TempDir()
 	shell(t, `git archive "$1" | tar -xC "$2"`, commit, source)
-	build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, commit)+"/", "./cmd/...")
+	build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-gcflags=pvelens/...=-l -dwarf=false", "-ldflags=-s -w", "-o", filepath.Join(dir, commit)+"/", "./cmd/...")
 	build.Dir = source
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
