@@ -16,7 +16,7 @@ const (
 var (
 	composeFilters = argv{
 		composeWords, composeFilterBy2, composeFilterBy4,
-		composeKeywords, composeClaims, composeReferences, envClaims,
+		composeKeywords, composeVariables, composeClaims, composeReferences, envClaims,
 	}
 	composeStarts = argv{"/", "/{top}", "/{parent}/{mount}"}
 )

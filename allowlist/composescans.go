@@ -11,14 +11,21 @@ const composeKeywords = `(^[^ -~]{0,3}|[{,])[ "']*` +
 	`(services|include|extends|env_file|ports|ipv4_address|profiles)["' ]*:` +
 	`( *["']?(\./)?\.env["']?[[:space:]]*$)?|^(networks|volumes):|driver: *["']?(mac|ip)vlan`
 
-// composeClaims prints the machine's side of each port mapping, and each fixed address. A default ends
-// with a brace if envClaims would print the variable's value, and begins with a dash if not. A dollar
-// sign stands for such a variable without a default, and a separator for any other port.
+// composeVariables prints a dollar sign if a file with services uses a variable that has no default,
+// and that a shell does not set by itself.
+const composeVariables = `\A(?=(?:.*+\n)*?(?:\xef\xbb\xbf)?services:)(?:[^$#]++|(?<!\S)#.*+|#|\$\$` +
+	`|\$(?=\{?(?:PWD|HOME|USER|HOSTNAME|PATH|[UG]ID|COMPOSE_PROJECT_NAME)\b)` +
+	`|\$(?![A-Za-z_]|\{\w++(?:\}|:?\?)))*+\K\$`
+
+// composeClaims prints the machine's side of each port mapping, and each fixed address, also where an
+// anchor holds it. A default ends with a brace if envClaims would print the variable's value, and begins
+// with a dash if not. A dollar sign stands for such a variable without a default, and a separator for
+// any other port.
 const composeClaims = `(?m)\A(?!(?&like_compose))[\s\S]++` + discard +
 	`|\G(?&at_address)\K` + ipv4Address + `(?=(?&done))` +
 	`|\G(?&at_address)(?:\$\{(?&address_name):?-)++\K` + ipv4Address + `\}(?=\}*+(?&done))` +
 	`|\G(?&at_address)(?:\$\{\w++:?-(?=\$))*+\$\{\w++:?\K-` + ipv4Address + `(?=\}++(?&done))` +
-	`|\G(?&at_address)(?=\$(?:(?&address_name)|\{(?&address_name)(?::?\?[^}\n]*+)?\})(?&done))\K\$` +
+	`|\G(?<!&)(?&at_address)(?=\$(?:(?&address_name)|\{(?&address_name)(?::?\?[^}\n]*+)?\})(?&done))\K\$` +
 	`|\G(?&at_host_port)\K` + portNumbers +
 	`|\G(?&at_host_port)(?:\$\{(?&port_name):?-)++(?:` + ipv4Address + `:)?\K` + portNumbers + `\}` +
 	`|\G(?&at_host_port)(?:\$\{\w++:?-(?=\$))*+\$\{\w++:?\K-` + portNumbers + `(?=\})` +
@@ -73,7 +80,7 @@ const (
 		`|[ \t\r]++|[\n,:\[\]}{]|\xef\xbb\xbf|[-?](?!\S)(?: ++(?&any_key))?|#.*+` +
 		`|(?!(?&wanted))(?:[&!][^\s,]*+|` + yamlQuoted + `|` + plainScalar + `))*+(?=(?&wanted))["']?)`
 
-	simpleLine  = `^(?! *+(?:(?&wanted)|(?:- ++)*+(?:(?&any_key) *+)?(?:!\S*+ ++)?[\[{&]))` + yamlLine
+	simpleLine  = `^(?!(?:\xef\xbb\xbf)?+ *+(?:(?&wanted)|(?:- ++)*+(?:(?&any_key) *+)?(?:!\S*+ ++)?[\[{&]))` + yamlLine
 	blockScalar = `^( *+)[^\n#]*?[:-] ++(?:[&!]\S*+ ++)*+[|>][-+\d]*+` + yamlEnd +
 		`.*+(?:\n(?:\g{-1} .*+|[ \r]*+(?=\n)))*+`
 	plainScalar = `(?:[^\s:,]++|:(?=\S)|[ \t]++(?=[^\s#]))++` // as in brackets
@@ -82,28 +89,37 @@ const (
 
 	claimDefinitions = `(?(DEFINE)` + scanRules + variableNames +
 		`(?<like_compose>(?:\xef\xbb\xbf)?+(?:(?:---|%.*+)?` + yamlNext + `)*+(?:` + likeJSON + `|` + likeYAML + `))` +
-		`(?<wanted>["']?(?:ports|ipv4_address)["']? *+:|` + anchorOfPorts + `)` +
-		`(?<ignored>^( *+)(?:environment|labels|driver_opts|args):(?: ++` + yamlFlow + `)?` + yamlNext +
+		`(?<wanted>["']?(?:ports|ipv4_address)["']? *+:|` + anchorOfPorts + `|&(?=(?&address_anchor)))` +
+		`(?<port_anchor>([\w.-]++)(?=` + laterInCode + `published` + isThatAlias + `))` +
+		`(?<address_anchor>([\w.-]++)(?=` + laterInCode + `ipv4_address` + isThatAlias + `))` +
+		`(?<ignored>^( *+)(?:environment|labels|driver_opts|args):(?: ++(?!.*?: ++&)` + yamlFlow + `)?` + yamlNext +
 		`(?:(?=\g{-1} )(?! *+(?:ports|networks):(?! *+["'\w$])|.*?: ++&)` + yamlLine + `)*+)` + // a service can have such a name
 		`(?<own_key>` + portKeys + `|<<|x-[\w.-]*+(?=: ++[\w"']))` +
-		`(?<passed>["']?(?!published)(?&own_key)` + oneValue + `|\*[\w.-]++` +
+		`(?<passed>["']?(?!published|target: ++&(?&port_anchor))(?&own_key)` + oneValue + `|\*[\w.-]++` +
 		`|\n( *+)(?:name|app_protocol|x-[\w.-]*+): ++[^\s#&"'].*+(?:\n\g{-1} .*+)++|\n( *+)- name: [^"'\n].*+(?:\n\g{-1}   .*+)++` +
 		`|["']?(?:(?:(?&bind):)?0?:)?` + portTarget + `(?&done)["']?)` +
 		`(?<resume>(?<=ports)["']? *+:(?=` + yamlProperties + yamlNext + `?+ *+[-\[*])` +
-		`|(?<!ports|ipv4_address)(?:["']?published["']? *+: *+)?(?&rest))` +
+		`|(?<=&)(?&address_anchor).*+|(?<!ports|ipv4_address)(?:["']?published["']? *+: *+)?(?&rest))` +
 		`(?<variable>\$\w++|\$\{(?:[^$}\n]++|(?&variable))*+\})` +
 		`(?<bind>` + hostAddress + `|(?&variable)|::1?)` +
 		`(?<host_port>` + portNumbers + `|(?&variable))` +
-		`(?<at_host_port>(?&to_value)[\s,\[{]["']?(?:published["']? *+:` + yamlProperties + `["']?(?=(?&host_port)(?&done))` +
+		`(?<at_host_port>(?:(?<=&)|(?&to_value)[\s,{]target: ++&)(?&port_anchor)` + yamlProperties +
+		`\s*+["']?(?=(?&host_port)(?&done))` +
+		`|(?&to_value)[\s,\[{]["']?(?:published["']? *+:` + yamlProperties + `["']?(?=(?&host_port)(?&done))` +
 		`|(?:(?&bind)?:)?(?=(?&host_port):[\d$])))` +
-		`(?<at_address>(?<=ipv4_address)["']? *+:` + yamlProperties + `\s*+["']?))`
+		`(?<at_address>(?:(?<=ipv4_address)["']? *+:|(?<=&)(?&address_anchor))` + yamlProperties + `\s*+["']?))`
 
 	// A file is like a Compose file if it has services, and no section that Compose rejects.
 	likeJSON = `\{\s*+["']?` + sectionName + `["']? *+:(?=[\s\S]*?\b(?:image|build|extends)["']? *+:)`
 	likeYAML = `(?=( *+))(?=(?:.*+\n)*?\g{-1}["']?services["']? *+:(?!` + yamlNext + ` *+-))` +
 		`(?:(?!\g{-1}["']?+(?!` + sectionName + `["']? *+:)\w[^\n:]*+:).*+\n?)*+\z`
-	anchorOfPorts = `&([\w.-]++)(?=[\s\S]*?ports["']? *+:` +
-		`(?:(?&gap)|(?!\*\g{-1}(?&done))(?:<<:|(?&no_value)|(?!(?&other_key))[^\s,]++))*+\*)`
+
+	// An anchor counts if ports has its alias, or that of another anchor which has it.
+	anchorOfPorts = `&([\w.-]++)(?=[\s\S]*?(?:ports["']? *+:` + hasThatAlias +
+		`|&(?=[\w.-]++` + hasThatAlias + `)([\w.-]++)[\s\S]*?ports["']? *+:` + hasThatAlias + `))`
+	hasThatAlias = `(?:(?&gap)|(?!\*\g{-1}(?&done))(?:<<:|(?&no_value)|(?!(?&other_key))[^\s,]++))*+\*`
+	isThatAlias  = `["']? *+:\s++\*\g{-1}(?&done)`
+	laterInCode  = `(?:.*+\n)*?[^#\n]*?(?<![\w.-])`
 
 	referenceDefinitions = `(?(DEFINE)` + scanRules +
 		`(?<compose_yaml>` + plainLineBreaks + yamlHeader + `(?=(?:.*+\n)*?(?:services|include):)` +

@@ -171,10 +171,10 @@ var meaningsOfDefinitions = map[string]string{
 
 	"like_compose": "a file that has `services`, and no section that Compose rejects",
 	"compose_yaml": "a whole file with Compose's sections, whose YAML is understood",
-	"to_key":       "all up to the next key that this scan wants, outside comments and strings. For ports, that includes an anchor which `ports` uses",
+	"to_key":       "all up to the next key that this scan wants, outside comments and strings. For ports, that includes an anchor which `ports` or `ipv4_address` uses",
 	"to_value":     "all up to the next value of such a key. It ends at the next key of another kind",
-	"at_host_port": "the same, and on to the machine's side of a port mapping, or to the value of `published`",
-	"at_address":   "what is between `ipv4_address` and its value",
+	"at_host_port": "the same, and on to the machine's side of a port mapping, or to the value of `published`, or of an anchor that it uses",
+	"at_address":   "what is between `ipv4_address`, or an anchor that it uses, and its value",
 	"done":         "the end of a value",
 	"port_name":    "a name that has the word `PORT`",
 	"address_name": "a name that has the word `IP`, `IPV4`, `ADDR` or `ADDRESS`",

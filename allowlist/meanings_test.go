@@ -90,6 +90,7 @@ const (
 var filterMeanings = map[string]string{
 	composeWords:          "a few fixed words, which say whether it may be a Compose file and what its merge keys could set",
 	composeKeywords:       "a few fixed words, such as `ports:` and `extends:`",
+	composeVariables:      "a dollar sign, if a Compose file uses a variable that has no default",
 	composeClaims:         "the published ports and fixed addresses of a Compose file, with the defaults of their variables",
 	composeReferences:     "the paths of the YAML and env files that a Compose file includes, extends or reads",
 	envClaims:             "whole values without their names: ports and private IPv4 addresses, [if their names say so](../SECURITY.md#compose-files)",

@@ -61,9 +61,9 @@ var lexers = []lexer{
 		{what: "A published port or a fixed address, which can be a variable's default", pattern: `-?([0-9]+(-[0-9]+)?|<ipv4>)\}?`},
 		{what: "Keywords", pattern: `ports|ipv4_address|[$&,\[{]`},
 	}},
-	{"Compose's inputs", argv{composeReferences}, []lexerToken{
+	{"Compose's inputs", argv{composeReferences, composeVariables}, []lexerToken{
 		{what: "A path", pattern: `[\w./$}{:~@+-]+`},
-		{what: "Keywords", pattern: `include|extends|env_file|required: false|[,\[]`},
+		{what: "Keywords", pattern: `include|extends|env_file|required: false|[$,\[]`},
 	}},
 	{"Env files", argv{envClaims}, []lexerToken{
 		{what: "A port", pattern: `[0-9]{1,5}`},

@@ -84,7 +84,7 @@ func TestAwkwardFilesAgreeWithCompose(t *testing.T) {
 			}
 			verdicts := newTally()
 			verdicts.compare(fmt.Sprint(len(files), " files"), search.Project(paths...), want)
-			verdicts.compareMentions(name, search, paths, want, false)
+			verdicts.compareMentions(name, search, paths, want, HasDefaults)
 			t.Logf("right: %v; unknown: %v", verdicts.right, verdicts.unknown)
 			for _, wrong := range verdicts.wrong {
 				t.Error(wrong)

@@ -19,7 +19,7 @@ var (
 
 func generateFiles(t *testing.T, count int) (paths []string, texts map[string]string) {
 	g := generator{rand.New(rand.NewPCG(*seed, 0))}
-	texts = map[string]string{"base.yaml": baseFile}
+	texts = map[string]string{"base.yaml": baseFile, ".env": envFile}
 	for i := range count {
 		texts[fmt.Sprint(i, ".yaml")] = g.file()
 	}
@@ -32,7 +32,7 @@ func generateFiles(t *testing.T, count int) (paths []string, texts map[string]st
 
 func TestNoPlantedSecretLeaves(t *testing.T) {
 	paths, texts := generateFiles(t, 1000)
-	search, printed := filter(t, paths...)
+	search, printed := filter(t, append(paths, filepath.Join(filepath.Dir(paths[0]), ".env"))...)
 	for path, matches := range matchesIn(printed) {
 		if i := slices.IndexFunc(matches, plantedSecret.MatchString); i >= 0 {
 			t.Fatalf("printed %q of:\n%s", matches[i], texts[filepath.Base(path)])
@@ -40,6 +40,13 @@ func TestNoPlantedSecretLeaves(t *testing.T) {
 	}
 	understood, planted := 0, 0
 	for _, file := range search.Files {
+		for _, kind := range []ReferenceKind{Included, Extended, EnvFile} {
+			text := texts[filepath.Base(file.Path)]
+			isMet := slices.ContainsFunc(file.References, func(r Reference) bool { return r.Kind == kind })
+			if isService := kind == Included && !strings.Contains(text, "- base.yaml"); !isMet && !isService && strings.Contains(text, string(kind)+":") {
+				t.Fatalf("missed %s in:\n%s", kind, text)
+			}
+		}
 		if file.IsCompose.Value {
 			understood++
 			planted += len(plantedSecret.FindAllString(texts[filepath.Base(file.Path)], -1))
@@ -51,13 +58,13 @@ func TestNoPlantedSecretLeaves(t *testing.T) {
 	}
 }
 
-// Every other project has an override file, and every other pair has its variables set.
+// Every other project has an override file, and every other pair has its variables set by .env.
 func TestFilterAgreesWithCompose(t *testing.T) {
 	testbed.Needs(t, testbed.Programs(realCompose))
 	paths, texts := generateFiles(t, 2**projects)
-	paths = append(paths, filepath.Join(filepath.Dir(paths[0]), "base.yaml"))
-	search, _ := filter(t, paths...)
-	variables := [][]string{{"IMAGE=a"}, {"IMAGE=b", "TAG=2", "PORT=99", "IP=10.9.9.9", "MODE=host", "COUNT=0", "NAME=other"}}
+	base, env := filepath.Join(filepath.Dir(paths[0]), "base.yaml"), filepath.Join(filepath.Dir(paths[0]), ".env")
+	search, _ := filter(t, append(paths, base, env)...)
+	variables := [][]string{{"IMAGE=a"}, {"COMPOSE_ENV_FILES=" + env}}
 	verdicts, valid := newTally(), 0
 	for i := range *projects {
 		files := paths[2*i : 2*i+1+i%2]
@@ -69,7 +76,11 @@ func TestFilterAgreesWithCompose(t *testing.T) {
 		valid++
 		verdicts.compare(fmt.Sprint("project ", i), search.Project(files...), want)
 		if !strings.Contains(texts[filepath.Base(files[0])]+texts[filepath.Base(files[len(files)-1])], `po\x72ts`) { // which only a parser could read
-			verdicts.compareMentions(fmt.Sprint("project ", i), search, append(slices.Clone(files), paths[len(paths)-1]), want, i/2%2 == 1)
+			inputs, sure := append(slices.Clone(files), base), HasDefaults
+			if i/2%2 == 1 {
+				inputs, sure = append(inputs, env), NeedsEnv
+			}
+			verdicts.compareMentions(fmt.Sprint("project ", i), search, inputs, want, sure)
 		}
 		if verdicts.wrong != nil {
 			t.Fatalf("%s\n%s\n%s", strings.Join(verdicts.wrong, "\n"), texts[filepath.Base(files[0])], onlyIf(len(files) > 1, texts[filepath.Base(paths[2*i+1])]))

@@ -42,14 +42,15 @@ var (
 			"ports:\n\t-   target: 80\n\t    published: №", "ports:\n\t-\n\t\ttarget: 80\n\t\tpublished: №",
 			"ports:\n\t- target: 80\n\t  name: a\n\t    - 54321:54322", "ports:\n\t- target: 80\n\t  name: |\n\t    published: 54321",
 			"ports:\n\t- ${IP:-0.0.0.0}:${APP_PORT:-№}:80\n\t- \"${PLANTED:-№}:81\"", "ports:\n\t- ${PLANTED:-№:80}",
-			"ports: &p№\n\t- №:80", "ports: *ports", "ports: !override\n\t- №:80", "ports: !reset []", "ports:\n\t- 0:80", "ports:\n\t- №:80/UDP",
+			"ports:\n\t- target: 80\n\t  published: *number", "ports:\n\t- target: &t№ №\n\t  published: *number", "ports: [*item]", "ports: *nested",
+			"ports:\n\t- ${WEB_PORT}:80", "ports: &p№\n\t- №:80", "ports: *ports", "ports: !override\n\t- №:80", "ports: !reset []", "ports:\n\t- 0:80", "ports:\n\t- №:80/UDP",
 		},
 		{
 			"networks: [lan]", "networks:\n\t- lan", "networks:\n\tlan:\n\t\tipv4_address: 10.0.0.~ # §\n\tdefault: {}",
 			"networks:\n\tlan:\n\t\taliases:\n\t\t\t- planted\n\t\tipv4_address: '10.0.0.~'\n\twan:\n\t\tipv4_address: 10.1.0.~",
 			"networks:\n\tlan:\n\t\taliases:\n\t\t\t- '§'", "networks:\n\tlan:\n\t\tipv4_address: ${IP:-10.0.0.~}",
 			"networks:\n\tlan: {ipv4_address: 10.0.0.~}", "networks:\n\tlan:\n\t\tdriver_opts:\n\t\t\tipv4_address: 203.0.113.7",
-			"networks:\n\tlan: *lan", "networks:\n\tlan:\n\t\t<<: *lan", "networks:\n\tlan:\n\t\t\"ipv4_address\": 10.0.0.~", "networks: !reset []",
+			"networks:\n\tlan:\n\t\tipv4_address: *address", "networks:\n\tlan: *lan", "networks:\n\tlan:\n\t\t<<: *lan", "networks:\n\tlan:\n\t\t\"ipv4_address\": 10.0.0.~", "networks: !reset []",
 			"network_mode: host", `network_mode: "host" # §`, "network_mode: bridge", "network_mode: container:planted",
 			"network_mode: *mode", "network_mode: ${MODE:-bridge}", "network_mode: !reset null",
 		},
@@ -74,15 +75,16 @@ var (
 		},
 		{
 			"healthcheck:\n\ttest:\n\t\t[\n\t\t\t\"CMD\",\n\t\t\t\"§\",\n\t\t]", "x-note:\n\t- a: |\n\t  b: \"\n¤\n\t  \"", "x-note:\n\t- - a\n\t  - \"\n¤\n\t  \"",
-			"x-text:\n\t- ¶", "labels:\n\t- \"a=§\"", "labels: {ipv4_address: 203.0.113.7, published: '54321'}", "user: 54321:54322", "container_name: planted", "expose:\n\t- 54321", "x-a: \"\u2028\" # \u2028", "x-a: a # é →",
+			"x-text:\n\t- ¶", "labels:\n\t- \"a=§\"", "labels: {ipv4_address: 203.0.113.7, published: '54321'}", "user: 54321:54322", "container_name: planted", "x-key: *pin", "env_file: .env", "env_file:\n\t- .env # §", "expose:\n\t- 54321", "x-a: \"\u2028\" # \u2028", "x-a: a # é →",
 		},
 	}
 
 	// preamble defines the anchors. Only "rich" has keys that matter in a merge.
 	plainPreamble = "x-plain: &plain\n\trestart: always\n\thostname: planted"
 	richPreamble  = plainPreamble + "\nx-rich: &rich\n\timage: planted\n\tports: &ports ['6543:80']\n\tprofiles: &list [planted]\n" +
-		"\tdeploy: &none\n\t\treplicas: 0\nx-lan: &lan\n\tipv4_address: 10.2.0.7\nx-mode: &mode host"
-	richAlias = regexp.MustCompile(`\*(rich|ports|list|none|lan|mode)`)
+		"\tdeploy: &none\n\t\treplicas: 0\nx-lan: &lan\n\tipv4_address: 10.2.0.7\nx-mode: &mode host\n" +
+		"x-pin: &pin 54321\nx-number: &number 6544\nx-item: &item 6545:80\nx-nested: &nested\n\t- *item\nx-address: &address 10.2.0.8"
+	richAlias = regexp.MustCompile(`\*(rich|ports|list|none|lan|mode|pin|number|item|nested|address)`)
 
 	sections = []string{
 		"name: shop", "name: 3dprint", "name: 'my-shop' # §", "name: ${NAME:-planted}", "name: Shop", "version: '3.8'", "include:\n\t- base.yaml",
@@ -104,6 +106,9 @@ var (
 )
 
 const baseFile = "services:\n  planted:\n    image: planted\n    profiles: [planted]\n    ports: ['6543:80']\n    scale: 0\n"
+
+// envFile sets every variable that decides a port or an address.
+const envFile = "IMAGE=b\nTAG=2\nPORT=99\nWEB_PORT='98'\nIP=10.9.9.9 # planted\nMODE=host\nCOUNT=0\nNAME=other\nSUPPORT_PIN=54321\nKEY=\"planted\nPORT=54322\"\n"
 
 type generator struct{ *rand.Rand }
 

@@ -1,6 +1,9 @@
 package stackfiles
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // keywords counts the keys that composeKeywords has found in a file. They include those in a text of several lines.
 type keywords struct {
@@ -49,4 +52,17 @@ func keywordsIn(lines []string) keywords {
 		}
 	}
 	return found
+}
+
+// outsideTexts is for a file that the filter has understood. A scan of such a file meets all its keys, so any further
+// keyword is in a text. Only that for ports may refuse it, if a line of a text looks like a section.
+func (k keywords) outsideTexts(p Project, hasClaims bool) keywords {
+	mayClaim := func(s Service) bool {
+		return !s.Ports.IsKnown || !s.Addresses.IsKnown || len(s.Ports.Value)+len(s.Addresses.Value) > 0
+	}
+	if hasClaims || !slices.ContainsFunc(p.Services.Value, mayClaim) {
+		k.ports, k.addresses = 0, 0
+	}
+	k.references, k.usualEnvFiles = nil, 0
+	return k
 }

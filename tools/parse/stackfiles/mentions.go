@@ -67,6 +67,8 @@ func (f *File) readClaims(tokens []string, found keywords) {
 		case token == "&":
 		case token == "ports":
 			ports++
+		case strings.Contains(token, "."): // that of an anchor
+			f.Addresses.add(token, parseAddress)
 		case token != "ipv4_address":
 			f.Ports.add(token, parsePorts)
 		case i+1 < len(tokens) && strings.ContainsAny(tokens[i+1], ".$"):

@@ -79,7 +79,7 @@ func TestCollectionAgreesWithCompose(t *testing.T) {
 		}
 		verdicts.compare(path, got, want)
 		if !slices.ContainsFunc(files, func(name string) bool { return usesOtherFiles.MatchString(contents[name]) }) {
-			verdicts.compareMentions(path, search, files, want, true)
+			verdicts.compareMentions(path, search, files, want, Literal)
 		}
 	}
 	t.Logf("%d files, %d valid; right: %v; unknown: %v", len(paths), valid, verdicts.right, verdicts.unknown)

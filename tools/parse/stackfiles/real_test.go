@@ -96,7 +96,10 @@ type config struct {
 var notInProjectName = regexp.MustCompile(`[^a-z0-9_-]`)
 
 func composeConfig(t *testing.T, variables []string, paths ...string) (c config, err error) {
-	args := []string{"--profile", "*", "--env-file", os.DevNull}
+	args := []string{"--profile", "*"}
+	if !slices.ContainsFunc(variables, func(v string) bool { return strings.HasPrefix(v, "COMPOSE_ENV_FILES=") }) {
+		args = append(args, "--env-file", os.DevNull)
+	}
 	for _, path := range paths {
 		args = append(args, "-f", path)
 	}
@@ -196,7 +199,8 @@ func (c *tally) compare(subject string, got Project, want config) {
 }
 
 // compareMentions requires that some files name each port and address of Compose, unless they say that they may not.
-func (c *tally) compareMentions(subject string, s Search, paths []string, want config, areVariablesSet bool) {
+// sure is the least coverage that must have all, given where the variables are set.
+func (c *tally) compareMentions(subject string, s Search, paths []string, want config, sure Coverage) {
 	ports, addresses := Mentions[PortRange]{Coverage: Literal}, Mentions[netip.Addr]{Coverage: Literal}
 	for _, path := range paths {
 		file, _ := s.File(path)
@@ -208,7 +212,7 @@ func (c *tally) compareMentions(subject string, s Search, paths []string, want c
 		switch {
 		case isNamed:
 			c.right[fact]++
-		case coverage == Literal, coverage == HasDefaults && !areVariablesSet:
+		case coverage >= sure:
 			c.wrong = append(c.wrong, fmt.Sprintf("%s of %s: %s is missing", fact, subject, value))
 		default:
 			c.unknown[fact]++

@@ -21,12 +21,16 @@ const (
 	EnvFile  ReferenceKind = "env_file"
 )
 
+// variableToken is that of composeVariables, which is printed among those of composeReferences.
+const variableToken = "$"
+
 // references takes the tokens of composeReferences. What only keywords show has no path, except the usual env file.
 func references(tokens []string, found keywords) (all []Reference) {
 	var kind ReferenceKind
 	met := map[ReferenceKind]int{}
 	for _, token := range tokens {
 		switch key := ReferenceKind(token); {
+		case token == variableToken:
 		case key == Included, key == Extended, key == EnvFile:
 			kind = key
 			met[key]++

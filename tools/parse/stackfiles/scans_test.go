@@ -82,6 +82,54 @@ func TestOnlyComposeFilesNamePorts(t *testing.T) {
 	}
 }
 
+func TestValuesThatAnAliasStandsFor(t *testing.T) {
+	const port, address = "ports: [{published: *a, target: 80}]\n", "networks: {lan: {ipv4_address: *a}}\n"
+	const others = "x-pin: &pin 54321\nx-wan: &wan 203.0.113.7\n# x-old: &a 54321\n"
+	const otherUses = "      user: *pin\n      dns: *wan\n      # published: *pin\n      # ipv4_address: *wan\n"
+	for text, want := range map[string]string{
+		"x-a: &a 8001\n" + oddService + port:                                                  "[8001] []",
+		"x-a: &a !!str '8001-8002'\n" + oddService + port:                                     "[8001-8002] []",
+		"x-a: &a ${APP_PORT:-8001}\n" + oddService + port:                                     "[8001] []",
+		"x-a: &a planted\n" + oddService + port:                                               "[] []",
+		"x-a: &a 8001\nx-b: &b\n  published: *a\n" + oddService + "ports: [*b]\n":             "[8001] []",
+		"x-a: &a 8001:80\nx-b: &b [*a]\n" + oddService + "ports: *b\n":                        "[8001] []",
+		"x-a: &a 54321:80\nx-b: &b [*a]\n" + oddService + "dns: *b\n      ports: []\n":        "[] []",
+		oddService + "environment:\n        PORT: &a 8001\n        PIN: 54321\n      " + port: "[8001] []",
+		oddService + "environment: {PORT: &a 8001, PIN: 54321}\n      " + port:                "[8001] []",
+		oddService + "ports:\n      - target: &a 8001\n        published: *a\n":               "[8001] []",
+		oddService + "ports: [{target: *pin, published: 8001}]\n":                             "[8001] []",
+		"x-a: &a 10.0.0.5\n" + oddService + address:                                           "[] [10.0.0.5]",
+		"x-a: &a \"${DNS_IP:-10.0.0.5}\"\n" + oddService + address:                            "[] [10.0.0.5]",
+		"x-a: &a {ipv4_address: 10.0.0.5}\n" + oddService + "networks: {lan: *a}\n":           "[] [10.0.0.5]",
+	} {
+		if file := scan(t, "a.yaml", others+text+otherUses); fmt.Sprint(file.Ports.Values, file.Addresses.Values) != want {
+			t.Errorf("%s: got %s and %s, want %s", text, file.Ports, file.Addresses, want)
+		}
+	}
+	if file := scan(t, "a.yaml", "x-a: &a $DNS_IP\n"+oddService+address); file.Ports.Coverage != Literal {
+		t.Errorf("an unread address leaves the ports %s", file.Ports)
+	}
+}
+
+func TestKeysInTheTextOfAnUnderstoodFileDoNotCount(t *testing.T) {
+	file := scan(t, "a.yaml", "services:\n  a:\n    image: a\n    ports: [8001:80]\n    command: |\n"+
+		"      ports:\n      - 54321:80\n      ipv4_address: 203.0.113.7\n      env_file: .env\n      extends: planted\n")
+	if got := fmt.Sprint(file.Ports, file.Addresses, file.References); got != "[8001] literal [] literal []" {
+		t.Error(got)
+	}
+}
+
+func TestVariablesThatNeedAnEnvFile(t *testing.T) {
+	for value, want := range map[string]bool{
+		"$PLANTED": true, "a#${PLANTED}": true, "${PLANTED:?}": true, "${A:-1} $$ ${HOME_PLANTED}": true,
+		"${PLANTED:-1} ${PLANTED-}": false, "$$PLANTED $${PLANTED} 1$": false, "a # $PLANTED": false, "${PWD}/a:$HOME": false,
+	} {
+		if got := scan(t, "a.yaml", oddService+"command: "+value+"\n").NeedsVariables; got != want {
+			t.Errorf("%s: got %t", value, got)
+		}
+	}
+}
+
 func TestAddressesThatAFileNames(t *testing.T) {
 	for address, want := range map[string]string{
 		"10.0.0.5 # 203.0.113.7": "[10.0.0.5] literal",

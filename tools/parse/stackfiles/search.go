@@ -161,7 +161,7 @@ func (out printed) readFiles(unopened map[string]bool) (files []File) {
 		if isEnv := !yamlFiles().MatchString(name); link.IsEnv != isEnv {
 			link = File{IsEnv: isEnv}
 		}
-		link.Path, link.ModifiedAt, link.Target = name, target.modified, link.Path
+		link.Path, link.ModifiedAt, link.IsLink, link.Target = name, target.modified, true, link.Path
 		if own := out.stops[name].modified; own.After(link.ModifiedAt) && link.IsDated() { // it may lead elsewhere since
 			link.ModifiedAt = own
 		}
@@ -184,7 +184,10 @@ func (out printed) readYAML(file *File, reader *tokenReader) {
 	}
 	found := keywordsIn(out.keywords[name])
 	file.HasServices, file.NamesProfiles, file.DefinesLAN = found.hasServices || file.IsCompose.Value, found.hasProfiles, found.definesLAN
-	file.References = references(out.references[name], found)
+	if file.IsCompose.Value {
+		found = found.outsideTexts(file.Project, out.claims[name] != nil)
+	}
+	file.References, file.NeedsVariables = references(out.references[name], found), slices.Contains(out.references[name], variableToken)
 	file.readClaims(out.claims[name], found)
 }
 

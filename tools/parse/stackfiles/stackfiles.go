@@ -30,6 +30,7 @@ type File struct {
 	// Path is absolute, and the one on the machine, also for a file in a volume.
 	Path       string
 	ModifiedAt time.Time
+	IsLink     bool
 	// Target is the file that a symlink leads to, if the search has found it.
 	Target string
 	IsEnv  bool
@@ -42,6 +43,8 @@ type File struct {
 	Ports      Mentions[PortRange]
 	Addresses  Mentions[netip.Addr]
 	References []Reference
+	// NeedsVariables is set if it uses one without a default, other than those of every shell.
+	NeedsVariables bool
 	// These go by keywords, and so hold also for a file that is not understood. DefinesLAN is for macvlan and ipvlan.
 	HasServices, NamesProfiles, DefinesLAN bool
 }
