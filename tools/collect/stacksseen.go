@@ -33,11 +33,12 @@ func (s *Session) rememberStacks(p *DockerPlace) {
 	}
 }
 
-// RememberStackFiles stores which stacks have lost their files, for the calls that cannot tell.
+// RememberStackFiles stores what a search has shown of the stacks' files, for the calls that cannot tell.
 func (s *Session) RememberStackFiles(p *DockerPlace, checked []stackstate.Seen) {
 	s.changeStacks(p, func(stacks []stackstate.Seen) []stackstate.Seen {
 		return show.Each(stacks, func(stack stackstate.Seen) stackstate.Seen {
-			stack.FilesGone = model.ValueOr(model.Find(checked, func(c stackstate.Seen) bool { return c.Name == stack.Name }), stack).FilesGone
+			found := model.ValueOr(model.Find(checked, func(c stackstate.Seen) bool { return c.Name == stack.Name }), stack)
+			stack.FilesGone, stack.OptionalInputs = found.FilesGone, found.OptionalInputs
 			return stack
 		})
 	})

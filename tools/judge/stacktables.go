@@ -21,7 +21,7 @@ func (r *Stack) Tables() []show.Table {
 	}
 	facts := show.Table{}.Noted(show.Beside("Differs", show.Texts(r.Differences)...)...)
 	if r.Preview != "" {
-		facts = facts.NotedCommand("Preview", r.Preview)
+		facts = facts.NotedCommand("Preview", r.Preview).Noted(r.PreviewNote)
 	}
 	if r.Unknown != nil {
 		facts = facts.Noted("Not compared\t" + r.Unknown.Reason)

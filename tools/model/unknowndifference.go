@@ -23,6 +23,8 @@ type FileVerdict struct {
 	MissingFiles []string `json:"missing_files,omitempty"`
 	// Preview shows what applying a newer file would do. It is for a shell on the stack's machine.
 	Preview string `json:"preview_command,omitempty" verbatim:"true"`
+	// PreviewNote is set if an edit of an env file may have replaced the files that Preview names.
+	PreviewNote string `json:"preview_note,omitempty"`
 }
 
 // An UnknownCause is the kind of an [UnknownDifference].
@@ -34,6 +36,7 @@ const (
 	UnknownWithoutSearch UnknownCause = "not_searched"
 	UnknownInManager     UnknownCause = "in_manager"
 	UnknownByMissingFile UnknownCause = "file_missing"
+	UnknownWithoutEnv    UnknownCause = "variables_not_set"
 	UnknownOutsideSearch UnknownCause = "outside_search"
 	UnknownBehindStop    UnknownCause = "behind_link_or_mount"
 	UnknownByInputs      UnknownCause = "inputs_not_read"
@@ -53,6 +56,8 @@ func (c UnknownCause) reason(file string) string {
 		return "the files are in Portainer, on another machine or in an unknown place"
 	case UnknownByMissingFile:
 		return file + " is missing"
+	case UnknownWithoutEnv:
+		return "no env file sets the variables of " + file + ", so .env is missing or a shell has set them"
 	case UnknownOutsideSearch:
 		return file + " is outside the places and names that are searched"
 	case UnknownBehindStop:

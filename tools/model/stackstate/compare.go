@@ -18,14 +18,12 @@ type comparison struct {
 	Stack
 	// services are the members that "compose up" has made.
 	services []model.Container
-	// uncompared has the IDs of those whose image or ports are not known to equal their files'.
-	uncompared map[string]bool
 }
 
 func (f Facts) compare(name string, members []model.Container) Stack {
 	c := comparison{Facts: f, Stack: Stack{Stack: description.StackOf(name, members), Members: members}}
 	c.services = show.Only(members, func(m model.Container) bool { return isService(m) && len(m.ConfigFiles) > 0 })
-	c.IsCompared, c.MissingFiles, c.uncompared = len(c.services) > 0, f.missingFiles(members), map[string]bool{}
+	c.IsCompared, c.MissingFiles = len(c.services) > 0, f.missingFiles(members)
 	for _, same := range show.Groups(c.services, func(m model.Container) string { return strings.Join(m.ConfigFiles, ",") }) {
 		c.compareFiles(same)
 	}
@@ -40,6 +38,7 @@ func (f Facts) compare(name string, members []model.Container) Stack {
 	for _, beside := range show.Groups(c.services, func(m model.Container) string { return m.WorkingDir }) {
 		inputs := c.inputsOf(beside)
 		c.compareTimes(inputs, beside)
+		c.findLostInputs(inputs, beside)
 		c.doubt(inputs, beside, c.mayBeEdited(inputs, beside))
 	}
 	if len(c.Differences) > 0 {
@@ -98,18 +97,16 @@ func (c *comparison) differences(p stackfiles.Project, same []model.Container) (
 	}
 	isSure(p.Services.IsKnown)
 	for _, m := range same {
-		service, isKnown := serviceIn(p, m.Service), false
-		switch {
+		switch service := serviceIn(p, m.Service); {
 		case service == nil && p.Services.IsKnown:
 			found = append(found, model.StackDifference{Kind: model.DiffersByOrphan, Service: m.Service})
 		// Podman completes short names by its own rules, and gives the ports of a pod to each of its containers.
 		case service != nil && isSure(m.Told != nil && m.Runtime == ""):
 			image, isImageKnown := imageDifference(*service, m)
 			ports, arePortsKnown := portDifference(*service, m, p.HasInclude)
-			isKnown = isSure(isImageKnown && arePortsKnown)
+			isSure(isImageKnown && arePortsKnown)
 			found = slices.Concat(found, image, ports)
 		}
-		c.uncompared[m.ID] = c.uncompared[m.ID] || !isKnown
 	}
 	// A stack that has moved keeps containers whose labels name the old copy of its file.
 	hasOneDirectory := !slices.ContainsFunc(c.services, func(m model.Container) bool { return m.WorkingDir != same[0].WorkingDir })

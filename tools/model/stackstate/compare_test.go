@@ -60,6 +60,7 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"a deleted port":   {func(m *machine) { m.web().Ports.Value = nil }, "port web"},
 		"every address":    {func(m *machine) { m.containers[0].Bindings[0].HostIP = "0.0.0.0" }, "same"},
 		"a default": {func(m *machine) {
+			m.put(envFile)
 			m.web().Ports, m.web().DefaultPorts = stackfiles.Fact[[]stackfiles.Port]{}, []stackfiles.Port{tcp(2283, 80)}
 		}, "same"},
 		"an internal network": {func(m *machine) { m.containers[0].Ports = []parse.Port{} }, "same"},
@@ -137,7 +138,11 @@ func TestDifferencesAndTheirLookAlikes(t *testing.T) {
 		"a lost override":    {func(m *machine) { m.containers[0].Image = "nginx:1.26"; m.label(shopFile, overrideFile) }, "unknown"},
 
 		"another edit":    {func(m *machine) { m.file(shopFile).ModifiedAt = edited }, "newer"},
-		"an applied edit": {func(m *machine) { m.file(shopFile).ModifiedAt, m.containers[0].Created = edited, &now }, "same"},
+		"up of a service": {func(m *machine) { m.file(shopFile).ModifiedAt, m.containers[0].Created = edited, &now }, "unknown"},
+		"an applied edit": {func(m *machine) {
+			m.file(shopFile).ModifiedAt, m.containers[0].Created, m.containers[1].Created = edited, &now, &now
+		}, "same"},
+		"a copy of one":   {func(m *machine) { m.containers[0].Hostname = "0123456789ab" }, "unknown"},
 		"a known edit":    {func(m *machine) { m.file(shopFile).ModifiedAt, m.web().Image.Value = edited, "nginx:2" }, "image web, newer"},
 		"only a time":     {func(m *machine) { *m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: edited} }, "newer"},
 		"only an old one": {func(m *machine) { *m.file(shopFile) = stackfiles.File{Path: shopFile, ModifiedAt: written} }, "unknown"},

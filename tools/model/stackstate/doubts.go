@@ -13,11 +13,13 @@ import (
 type Doubts struct {
 	PortDoubt, AddressDoubt Doubt
 	AddressScope            Scope
+
+	outlastsUp bool // no container that "compose up" makes would settle them
 }
 
 // with keeps the first doubt about ports, and the widest about addresses.
 func (d Doubts) with(other Doubts) Doubts {
-	d.PortDoubt = cmp.Or(d.PortDoubt, other.PortDoubt)
+	d.PortDoubt, d.outlastsUp = cmp.Or(d.PortDoubt, other.PortDoubt), d.outlastsUp || other.outlastsUp
 	if other.AddressDoubt.Cause != NoDoubt && (d.AddressDoubt.Cause == NoDoubt || other.AddressScope > d.AddressScope) {
 		d.AddressDoubt, d.AddressScope = other.AddressDoubt, other.AddressScope
 	}
@@ -40,6 +42,7 @@ const (
 	FileOutsideSearch
 	FileBehindStop
 	InputsNotRead
+	LinkNotRead
 	NoFilter
 	FileNotFiltered
 	ValueNotRead
@@ -59,9 +62,9 @@ const (
 	AnyNetwork
 )
 
-// Text says what was not read and how to change that. It takes "a port" or "an address", and the step that applies the files.
-func (d Doubt) Text(value, apply string) string {
-	file := show.ID(d.File)
+// Text says what was not read and how to change that. It takes "a port" or "an address", and [Stack.Remedy].
+func (d Doubt) Text(value, remedy string) string {
+	file, orRemedy := show.ID(d.File), show.If(remedy != "", ", or "+remedy)
 	switch d.Cause {
 	case NoSearch:
 		return file + " was not read, as only the files of root's Docker are; check it yourself"
@@ -71,22 +74,26 @@ func (d Doubt) Text(value, apply string) string {
 		return "an input is behind the symlink or mount " + file + "; start the stack from a directory that is searched"
 	case InputsNotRead:
 		return "which further files " + file + " uses could not be read; name them by plain paths"
+	case LinkNotRead:
+		return file + " is a symlink to a file that is not searched; replace it with a copy, or link to a YAML or .env file in a place such as /opt"
 	case NoFilter:
 		return file + " may have " + value + ", and the machine's grep cannot filter it; install GNU grep"
 	case FileNotFiltered:
-		return file + " may have " + value + ", and could not be filtered; " + apply
+		return file + " may have " + value + ", and could not be filtered; indent it by two spaces and keep to Compose's sections" + orRemedy
 	case UsesHostNetwork:
-		return "it was taken down, and uses the host's network; " + apply
+		return "it was taken down, and uses the host's network; " + removedRemedy
 	}
-	return file + " has " + value + " whose value could not be read; write it out, or " + apply
+	return file + " has " + value + " whose value could not be read; write it out" + orRemedy
 }
 
-// Remedy is the step after which a stack's containers show what its files do not.
+const removedRemedy = "bring the stack up, or move its files"
+
+// Remedy is the step that settles a doubt without an edit, or "".
 func (s Stack) Remedy() string {
 	if s.Removal != nil {
-		return "bring the stack up, or move its files"
+		return show.Either(s.outlastsUp, "move its files", removedRemedy)
 	}
-	return "recreate all the stack's services"
+	return show.If(!s.outlastsUp, "recreate all the stack's services")
 }
 
 // doubt takes containers with the same directory. The files in another machine's Portainer change only when it deploys them.
@@ -95,33 +102,43 @@ func (c *comparison) doubt(inputs []input, beside []model.Container, isEdited bo
 		return
 	}
 	hasFixedAddress := slices.ContainsFunc(beside, func(m model.Container) bool { return m.Told != nil && memberOf(m).Addresses != nil })
-	isPending := isEdited || hasIdleService(inputs, func(service string) bool { return c.containersOf(service) != nil })
-	c.Doubts = c.Doubts.with(c.doubtsAbout(inputs, isPending, hasFixedAddress))
+	idle := idleValues(inputs, func(service string) bool { return c.containersOf(service) != nil })
+	c.Doubts = c.Doubts.with(c.doubtsAbout(inputs, isEdited, idle, hasFixedAddress))
 }
 
-// hasIdleService reports whether a service with unread ports or addresses may never have had a container.
-func hasIdleService(inputs []input, hasRun func(service string) bool) bool {
-	isIdle := func(s stackfiles.Service) bool { return !hasRun(s.Name) && (!s.Ports.IsKnown || !s.Addresses.IsKnown) }
-	return slices.ContainsFunc(inputs, func(in input) bool {
-		return in.role == ofServices && !in.isGuess && (slices.ContainsFunc(in.Services.Value, isIdle) || !in.IsCompose.Value && in.NamesProfiles)
-	})
+// An idleness says which kinds of value are unread in a service that may never have had a container.
+type idleness struct{ ports, addresses bool }
+
+func idleValues(inputs []input, hasRun func(service string) bool) (idle idleness) {
+	for _, in := range show.Only(inputs, func(in input) bool { return in.role == ofServices && !in.isGuess }) {
+		if !in.IsCompose.Value && in.NamesProfiles {
+			return idleness{true, true}
+		}
+		for _, s := range show.Only(in.Services.Value, func(s stackfiles.Service) bool { return !hasRun(s.Name) }) {
+			idle = idleness{idle.ports || !s.Ports.IsKnown, idle.addresses || !s.Addresses.IsKnown}
+		}
+	}
+	return idle
 }
 
-// doubtsAbout takes whether the inputs may say more than any container has shown. A Compose file or a file of
+// doubtsAbout finds doubts where the inputs may say more than any container has shown. A Compose file or a file of
 // variables that is out of reach may have been edited at any time.
 // Few files have a fixed address, so that casts doubt on addresses only if the stack has one.
-func (f Facts) doubtsAbout(inputs []input, isPending, hasFixedAddress bool) (d Doubts) {
+func (f Facts) doubtsAbout(inputs []input, isEdited bool, idle idleness, hasFixedAddress bool) (d Doubts) {
 	d.AddressScope = DockerLANs
-	if d.PortDoubt = f.unreached(inputs); isPending || hasFixedAddress {
+	if d.PortDoubt = f.unreached(inputs); isEdited || idle.addresses || hasFixedAddress {
 		d.AddressDoubt = d.PortDoubt
 	}
-	isOutOfReach := func(in input) bool {
+	isOutOfReach := slices.ContainsFunc(inputs, func(in input) bool {
 		return in.role == ofVariables && in.gap != "" && in.gap != model.UnknownByMissingFile
+	})
+	d.outlastsUp = isOutOfReach || idle != idleness{}
+	if isEdited || isOutOfReach || idle.ports {
+		d.PortDoubt = cmp.Or(d.PortDoubt, f.uncovered(inputs, func(in input) (stackfiles.Coverage, int) { return in.Ports.Coverage, len(in.Ports.Values) }))
 	}
-	if !isPending && !slices.ContainsFunc(inputs, isOutOfReach) {
+	if !isEdited && !isOutOfReach && !idle.addresses {
 		return d
 	}
-	d.PortDoubt = cmp.Or(d.PortDoubt, f.uncovered(inputs, func(in input) (stackfiles.Coverage, int) { return in.Ports.Coverage, len(in.Ports.Values) }))
 	d.AddressDoubt = cmp.Or(d.AddressDoubt, f.uncovered(inputs, func(in input) (stackfiles.Coverage, int) { return in.Addresses.Coverage, len(in.Addresses.Values) }))
 	withVariable := model.Find(inputs, func(in input) bool {
 		return in.isCompose() && in.gap == "" && in.Addresses.Coverage < stackfiles.Literal
@@ -156,6 +173,8 @@ func (f Facts) doubtAboutFile(in input) Doubt {
 		return Doubt{NoSearch, in.Path}
 	case f.Files.LacksFilter:
 		return Doubt{NoFilter, in.Path}
+	case in.isUnreadLink():
+		return Doubt{LinkNotRead, in.Path}
 	case in.gap == model.UnknownByInputs:
 		return Doubt{InputsNotRead, in.Path}
 	}

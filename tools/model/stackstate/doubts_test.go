@@ -3,6 +3,7 @@ package stackstate
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 
 	"pvelens/tools/parse/stackfiles"
@@ -41,6 +42,7 @@ func TestOnlyWhatCouldClashIsADoubt(t *testing.T) {
 		"an unfiltered edit":          {changes: []change{ports(shopFile, stackfiles.Unfiltered), edit}, port: FileNotFiltered},
 		"BusyBox":                     {changes: []change{ports(shopFile, stackfiles.Unfiltered), edit, func(m *machine) { m.files.LacksFilter = true }}, port: NoFilter},
 		"a profile that is off":       {changes: []change{unreadPort, func(m *machine) { m.declare(stackfiles.Service{Name: "ui"}) }}, port: ValueNotRead},
+		"only its address is unread":  {changes: []change{unreadPort, func(m *machine) { m.declare(service("ui", "ui")).Addresses.IsKnown = false }}},
 		"a copy":                      {changes: []change{unreadPort, func(m *machine) { m.containers[0].Hostname = "0123456789ab" }}, port: ValueNotRead},
 		"a base that is out of reach": {changes: []change{hiddenBase}, port: FileOutsideSearch},
 		"an edit beside it":           {changes: []change{hiddenBase, edit}, port: FileOutsideSearch, address: FileOutsideSearch, scope: DockerLANs},
@@ -100,6 +102,53 @@ func TestAFileOfNoStackIsADoubtOnlyWithoutAFilter(t *testing.T) {
 		f := m.facts()
 		if d := f.Naming(f.Stacks()).Doubts; (d.PortDoubt == Doubt{NoFilter, exampleFile}) != lacksFilter || d.AddressDoubt != (Doubt{}) {
 			t.Errorf("%+v", d)
+		}
+	}
+}
+
+func TestRecreatingIsAdvisedOnlyWhereItHelps(t *testing.T) {
+	for _, coverage := range []stackfiles.Coverage{stackfiles.PartlyRead, stackfiles.Unfiltered} {
+		m := newUsualShop()
+		m.file(shopFile).Ports.Coverage, m.file(shopFile).ModifiedAt = coverage, edited
+		advice := func() string { return m.shop().PortDoubt.Text("a port", m.shop().Remedy()) }
+		if !strings.Contains(advice(), "recreate") {
+			t.Errorf("after an edit: %s", advice())
+		}
+		m.declare(stackfiles.Service{Name: "ui", HasProfiles: stackfiles.Known(true)})
+		if _, step, _ := strings.Cut(advice(), "; "); step == "" || strings.Contains(step, "recreate") {
+			t.Errorf("with a profile that is off: %s", advice())
+		}
+	}
+}
+
+func TestAnUnreadSymlinkOfAFileThatNeverRan(t *testing.T) {
+	link := func(m *machine, name string) {
+		m.delete(name)
+		file := m.put(name)
+		*file = stackfiles.File{Path: name, ModifiedAt: written, IsEnv: file.IsEnv, IsLink: true}
+	}
+	const file, env = "/opt/new/compose.yaml", "/opt/new/.env"
+	for name, c := range map[string]struct {
+		ports, addresses stackfiles.Coverage
+		link             string
+		want             Doubts
+	}{
+		"no variables":       {stackfiles.Literal, stackfiles.Literal, env, Doubts{}},
+		"a port":             {stackfiles.HasDefaults, stackfiles.Literal, env, Doubts{PortDoubt: Doubt{LinkNotRead, env}}},
+		"an address":         {stackfiles.Literal, stackfiles.NeedsEnv, env, Doubts{AddressDoubt: Doubt{LinkNotRead, env}}},
+		"an unused env file": {stackfiles.NeedsEnv, stackfiles.NeedsEnv, "/opt/new/old.env", Doubts{}},
+		"other YAML":         {stackfiles.NeedsEnv, stackfiles.NeedsEnv, "/opt/new/config.yaml", Doubts{}},
+		"the file itself":    {stackfiles.Literal, stackfiles.Literal, file, Doubts{PortDoubt: Doubt{LinkNotRead, file}}},
+		"a stack that runs":  {stackfiles.NeedsEnv, stackfiles.NeedsEnv, envFile, Doubts{}},
+	} {
+		m := newShop()
+		m.file(shopFile).Ports.Coverage = stackfiles.NeedsEnv
+		own := m.write(file, service("web", "nginx"))
+		own.Ports.Coverage, own.Addresses.Coverage = c.ports, c.addresses
+		link(m, c.link)
+		f := m.facts()
+		if d := f.Naming(f.Stacks()).Doubts; d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt {
+			t.Errorf("%s: %+v", name, d)
 		}
 	}
 }

@@ -21,6 +21,8 @@ type input struct {
 	gap model.UnknownCause
 	// isGuess is set if it is one of several files that a path with a variable may stand for.
 	isGuess bool
+	// isOptional is set if Compose does without it.
+	isOptional bool
 }
 
 // A role is what Compose takes from an input.
@@ -34,6 +36,9 @@ const (
 )
 
 func (in input) isCompose() bool { return in.role == ofServices || in.role == ofBases }
+
+// isUnreadLink reports whether it is a symlink to a file that the search has not come to by its own path.
+func (in input) isUnreadLink() bool { return in.IsLink && !in.IsScanned }
 
 func lastEdit(inputs []input) (last time.Time) {
 	for _, in := range inputs {
@@ -141,6 +146,14 @@ func (w *inputWalk) addGap(name string, r role, cause model.UnknownCause) {
 func (w *inputWalk) addUsualEnv(directory string, isGuess bool) {
 	if name := path.Join(directory, ".env"); !w.Files.Lacks(name) {
 		w.add(name, ofVariables, directory, isGuess)
+		w.markOptional(name)
+	}
+}
+
+// markOptional takes an env file that was just added.
+func (w *inputWalk) markOptional(name string) {
+	if last := &w.inputs[len(w.inputs)-1]; last.Path == name {
+		last.isOptional = true
 	}
 }
 
@@ -167,6 +180,9 @@ func (w *inputWalk) follow(from input, reference stackfiles.Reference, base stri
 		}
 		isGuess := from.isGuess || len(names) > 1
 		w.add(name, r, path.Dir(name), isGuess)
+		if reference.IsOptional {
+			w.markOptional(name)
+		}
 		if r == ofServices && w.has(name) {
 			w.addUsualEnv(path.Dir(name), isGuess)
 		}

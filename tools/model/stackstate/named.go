@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 
+	"pvelens/tools/model"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
@@ -12,7 +13,7 @@ import (
 type Naming struct {
 	// Files are the Compose files, and the env files that are beside one or among a stack's inputs.
 	Files []stackfiles.File
-	// Doubts are about a file of no known stack that the machine cannot filter.
+	// Doubts are about a file of no known stack that the machine cannot filter, or whose values are behind a symlink.
 	Doubts
 }
 
@@ -25,7 +26,7 @@ func (f Facts) Naming(stacks []Stack) (n Naming) {
 		}
 	}
 	for _, file := range f.Files.Files {
-		if file.HasServices || slices.ContainsFunc(file.References, func(r stackfiles.Reference) bool { return r.Kind == stackfiles.Included }) {
+		if file.HasServices || hasInclude(file) {
 			hasCompose[path.Dir(file.Path)] = true
 			for _, reference := range show.Only(file.References, func(r stackfiles.Reference) bool { return r.Path != "" }) {
 				isUsed[path.Join(path.Dir(file.Path), reference.Path)] = true
@@ -33,9 +34,13 @@ func (f Facts) Naming(stacks []Stack) (n Naming) {
 		}
 	}
 	n.AddressScope = DockerLANs
+	hasUnreadLink := !f.Files.LacksFilter && slices.ContainsFunc(f.Files.Files, func(file stackfiles.File) bool { return input{File: file}.isUnreadLink() })
 	for _, file := range f.Files.Files {
 		if !file.IsEnv || hasCompose[path.Dir(file.Path)] || isUsed[file.Path] || isInput[file.Path] {
 			n.Files = append(n.Files, file)
+		}
+		if hasUnreadLink && !isInput[file.Path] && (file.HasServices || hasInclude(file) || slices.Contains(defaultNames, path.Base(file.Path))) {
+			n.Doubts = n.Doubts.with(doubtsAboutLinks(f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil)))
 		}
 		if !f.Files.LacksFilter || !file.HasServices || isInput[file.Path] {
 			continue
@@ -51,4 +56,33 @@ func (f Facts) Naming(stacks []Stack) (n Naming) {
 		}
 	}
 	return n
+}
+
+func hasInclude(file stackfiles.File) bool {
+	return slices.ContainsFunc(file.References, func(r stackfiles.Reference) bool { return r.Kind == stackfiles.Included })
+}
+
+// doubtsAboutLinks takes the inputs of a file that never ran. Few files have a fixed address, so an unread Compose
+// file casts no doubt on addresses.
+func doubtsAboutLinks(inputs []input) (d Doubts) {
+	d.AddressScope = DockerLANs
+	if link := model.Find(inputs, func(in input) bool { return in.isCompose() && in.isUnreadLink() }); link != nil {
+		d.PortDoubt = Doubt{LinkNotRead, link.Path}
+	}
+	link := model.Find(inputs, func(in input) bool { return in.role == ofVariables && in.isUnreadLink() })
+	if link == nil {
+		return d
+	}
+	for _, in := range show.Only(inputs, func(in input) bool { return in.isCompose() && in.IsScanned }) {
+		if in.Ports.Coverage < stackfiles.Literal {
+			d.PortDoubt = Doubt{LinkNotRead, link.Path}
+		}
+		if in.Addresses.Coverage < stackfiles.Literal {
+			d.AddressDoubt = Doubt{LinkNotRead, link.Path}
+		}
+		if in.DefinesLAN {
+			d.AddressScope = AnyNetwork
+		}
+	}
+	return d
 }

@@ -79,9 +79,11 @@ func (f Facts) filesOfVolumes() map[string][][]string {
 
 // Checked returns the stacks that were seen, with what the search has shown of their files.
 func (f Facts) Checked() []Seen {
+	projects := model.Projects(f.Containers)
 	return show.Each(f.Seen, func(seen Seen) Seen {
-		hasContainers := slices.ContainsFunc(f.Containers, func(c model.Container) bool { return c.Project == seen.Name })
-		if _, files := f.find(seen); files.IsKnown && !hasContainers {
+		if members := projects[seen.Name]; members != nil {
+			seen.OptionalInputs = f.optionalInputs(seen.OptionalInputs, members)
+		} else if _, files := f.find(seen); files.IsKnown {
 			seen.FilesGone = files.Value == nil
 		}
 		return seen
@@ -211,11 +213,11 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	}
 	inputs := f.projectInputs(seen.Directory, files, seen.EnvFiles)
 	hasService := func(name string) bool {
-		return slices.ContainsFunc(seen.Members, func(m Member) bool { return m.Service == name })
+		return seen.Members == nil || slices.ContainsFunc(seen.Members, func(m Member) bool { return m.Service == name })
 	}
-	isPending := seen.Members == nil || lastEdit(inputs).After(seen.LastSeen) || hasIdleService(inputs, hasService)
+	isEdited := seen.Members == nil || lastEdit(inputs).After(seen.LastSeen)
 	s.inputs = inputs
-	s.Doubts = f.doubtsAbout(inputs, isPending, len(s.Addresses) > 0)
+	s.Doubts = f.doubtsAbout(inputs, isEdited, idleValues(inputs, hasService), len(s.Addresses) > 0)
 	if s.AddressDoubt.Cause == ValueNotRead && s.AddressScope == DockerLANs { // its network may have gone with it
 		s.AddressScope = AnyNetwork
 	}

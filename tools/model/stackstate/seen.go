@@ -23,7 +23,8 @@ type Seen struct {
 	HasManagerPaths bool     `json:"manager_paths,omitempty"`
 	Members         []Member `json:"members"`
 	// FilesGone is set if the last search that could tell did not find its files.
-	FilesGone bool `json:"files_gone,omitempty"`
+	FilesGone      bool            `json:"files_gone,omitempty"`
+	OptionalInputs []OptionalInput `json:"optional_inputs,omitempty"`
 }
 
 // A Member is a container of a stack that was seen.
@@ -49,7 +50,9 @@ func Learn(earlier []Seen, containers []model.Container, now time.Time) (seen []
 		before := model.Find(earlier, func(s Seen) bool { return s.Name == name })
 		switch {
 		case len(members) > 0 && !slices.ContainsFunc(members, func(c model.Container) bool { return c.Told == nil }):
-			seen = append(seen, seenOf(name, members, now))
+			stack := seenOf(name, members, now)
+			stack.OptionalInputs = model.ValueOr(before, stack).OptionalInputs
+			seen = append(seen, stack)
 		case before != nil && (len(members) > 0 || !slices.ContainsFunc(own, func(c model.Container) bool { return !c.OneOff })):
 			seen = append(seen, *before)
 		}

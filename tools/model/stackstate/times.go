@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/desktop"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
 )
@@ -29,7 +28,8 @@ func (c *comparison) unknown(cause model.UnknownCause, file string) {
 }
 
 // compareTimes takes containers with the same directory. An edit is unapplied only if it is newer than all of them,
-// because Compose replaces only those that it concerns.
+// because Compose replaces only those that it concerns. An older one is in doubt all the same: "up SERVICE" leaves
+// the others as they are, and their environment is never read.
 func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 	switch {
 	case beside[0].HasManagerPaths:
@@ -44,20 +44,25 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 	if len(dated) > 0 {
 		newest = slices.MaxFunc(dated, byCreation)
 	}
+	isEdited := false
 	for _, in := range inputs {
-		c.compareTime(in, newest, beside)
+		isEdited = c.compareTime(in, newest) || isEdited
+	}
+	if isEdited {
+		c.preview(inputs, newest, beside)
 	}
 	for _, m := range beside {
 		switch {
-		case c.isCopy(m) && (len(dated) == 0 || c.uncompared[m.ID]):
+		case c.isCopy(m):
 			c.unknown(model.UnknownByCopy, "")
-		case c.uncompared[m.ID] && lastEdit(inputs).After(createdAt(m)):
+		case lastEdit(inputs).After(createdAt(m)):
 			c.unknown(model.UnknownAfterRun, "")
 		}
 	}
 }
 
-func (c *comparison) compareTime(in input, newest model.Container, beside []model.Container) {
+// compareTime reports whether it has added a difference.
+func (c *comparison) compareTime(in input, newest model.Container) bool {
 	newer := model.StackDifference{Kind: model.DiffersByTime, File: in.Path, ModifiedAt: show.At(in.ModifiedAt.Unix())}
 	if target, isLink := c.Files.File(in.Target); isLink && target.ModifiedAt.Equal(in.ModifiedAt) {
 		newer.File = target.Path // by which all stacks that share it name it
@@ -75,18 +80,10 @@ func (c *comparison) compareTime(in input, newest model.Container, beside []mode
 	case in.isGuess:
 		c.unknown(model.UnknownByVariable, in.Path)
 	default:
-		c.Differences, c.Preview = append(c.Differences, newer), c.preview(newest, beside)
+		c.Differences = append(c.Differences, newer)
+		return true
 	}
-}
-
-// preview is "" where the labels' paths are a manager's, for Compose 1, which has no dry run, and if the screen would
-// change an argument.
-func (c *comparison) preview(newest model.Container, beside []model.Container) string {
-	argv := newest.ComposeCommand(c.chosenFiles(beside), newest.EnvFiles, "up", "-d", "--dry-run")
-	if newest.Manager != "" || newest.IsOfCompose1() || slices.ContainsFunc(argv, show.Altered) {
-		return ""
-	}
-	return desktop.Linux.Line(argv...)
+	return false
 }
 
 // mayBeEdited is false if each container is newer than all inputs that were found.

@@ -132,6 +132,62 @@ func TestThePreviewHasTheFilesThatComposeWouldChoose(t *testing.T) {
 	}
 }
 
+func TestThePreviewOfAnEnvFileLetsItChooseTheFiles(t *testing.T) {
+	m := newUsualShop()
+	m.file(envFile).ModifiedAt = edited
+	if s := m.shop(); s.Preview != "cd /opt/stacks/shop && docker compose -p shop up -d --dry-run" || s.PreviewNote != "" {
+		t.Errorf("%+v", s.FileVerdict)
+	}
+	copyTo(m, extraFile)
+	m.label(shopFile, extraFile)
+	if s := m.shop(); !strings.Contains(s.Preview, "-f "+extraFile) || !strings.Contains(s.PreviewNote, "COMPOSE_FILE") {
+		t.Errorf("%+v", s.FileVerdict)
+	}
+}
+
+func TestALostEnvFileNeverGivesNo(t *testing.T) {
+	type change = func(*machine)
+	const same, optional = "", "/opt/stacks/shop/a.env"
+	look := func(m *machine) {
+		m.seen = Learn(m.seen, m.facts().Containers, now)
+		m.seen = m.facts().Checked()
+	}
+	remove := func(m *machine) { m.delete(envFile) }
+	recreate := func(i int) change { return func(m *machine) { m.containers[i].Created = &now } }
+	needsVariables := func(m *machine) { m.file(shopFile).NeedsVariables = true }
+	defaultPort := func(port int) change {
+		return func(m *machine) {
+			m.web().Ports, m.web().DefaultPorts = stackfiles.Fact[[]stackfiles.Port]{}, []stackfiles.Port{tcp(port, 80)}
+		}
+	}
+	for name, c := range map[string]struct {
+		changes []change
+		want    string
+	}{
+		"one that was seen":       {[]change{look, remove, look, look}, "file_missing " + envFile},
+		"after a failed search":   {[]change{look, func(m *machine) { files := m.files; m.files = stackfiles.Machine{}; look(m); m.files = files }, remove}, "file_missing " + envFile},
+		"one that is back":        {[]change{look, remove, look, func(m *machine) { m.put(envFile) }}, same},
+		"up of one service since": {[]change{look, remove, recreate(0), look}, "file_missing " + envFile},
+		"up of all since":         {[]change{look, remove, recreate(0), recreate(1), look}, same},
+		"an optional one": {[]change{
+			func(m *machine) { m.put(optional); m.refer(stackfiles.EnvFile, "a.env").IsOptional = true }, look, func(m *machine) { m.delete(optional) },
+		}, "file_missing " + optional},
+
+		"a variable without a default": {[]change{needsVariables, remove}, "variables_not_set " + shopFile},
+		"one that .env can set":        {[]change{needsVariables}, same},
+		"a port that is no default":    {[]change{defaultPort(80), remove}, "variables_not_set " + shopFile},
+		"the default port":             {[]change{defaultPort(8080), remove}, same},
+	} {
+		m := newUsualShop()
+		for _, change := range c.changes {
+			change(m)
+		}
+		if got := timeVerdict(m.shop()); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestCopiesAndTheirLookAlikes(t *testing.T) {
 	const own, other = "000000000000", "0123456789ab"
 	for name, c := range map[string]struct {

@@ -153,7 +153,11 @@ func (l *stackList) withPreviews(t show.Table) show.Table {
 	if len(rows) > most {
 		return t.Noted("Preview\t`pvelens stacks NAME` prints the Compose command for each")
 	}
-	return t.NotedCommand("Preview", show.Each(rows, func(row stackRow) string { return row.Preview })...)
+	t = t.NotedCommand("Preview", show.Each(rows, func(row stackRow) string { return row.Preview })...)
+	if row := model.Find(rows, func(row stackRow) bool { return row.PreviewNote != "" }); row != nil {
+		t = t.Noted(row.PreviewNote)
+	}
+	return t
 }
 
 // unknownNotes also has the stacks that a filter of differences has left out. While the column is hidden, it leaves out
