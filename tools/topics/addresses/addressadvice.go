@@ -21,7 +21,7 @@ type AddressAdvice struct {
 	// DHCPNote says how to declare the network's DHCP range while that is unknown. ProfileExample is the line for it.
 	DHCPNote       string `json:"dhcp_note,omitempty"`
 	ProfileExample string `json:"profile_example,omitempty" verbatim:"true"`
-	// DeclarationNote is set if only stopped guests are in doubt. It says where the line Declaration belongs.
+	// DeclarationNote is set if stopped guests are in doubt. It says where the line Declaration belongs.
 	// StoppedGuests gives the known addresses of each.
 	DeclarationNote string `json:"declaration_note,omitempty"`
 	Declaration     string `json:"declaration,omitempty" verbatim:"true"`
@@ -59,6 +59,8 @@ func adviceFor(s *collect.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
 		advice.Hint = "To be sure, look at your router's list of devices, or start an LXC guest in this network."
 		advice.steps = []step{{text: advice.Hint}} // a range would not settle it
+	} else if c.NoSignOfUse {
+		advice.offerBesideOtherDoubts(s, b, b.Undeclared(address))
 	}
 	advice.Hint = show.Join(" ", advice.Hint, notReserved)
 	return advice
@@ -95,15 +97,32 @@ func (a *AddressAdvice) offerDeclaration(s *collect.Session, b *addressbook.Book
 	if len(guests) == 0 || len(entries) > mostConciseGuests && !toolkit.Uncut(s, 0) {
 		return
 	}
-	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
-	condition := "If " + show.Either(len(guests) == 1, "it has", "they have") + " no address beyond those that pvelens knows, "
-	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
-	a.DeclarationNote = condition + action
-	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
+	a.declare(b, entries, show.Either(len(guests) == 1, "it has", "they have"))
 	known := show.Each(guests, func(g addressbook.StoppedGuest) string {
 		return g.Who + " has " + cmp.Or(show.Few(show.Texts(g.Known)), "no known address")
 	})
 	a.StoppedGuests = strings.Join(known, "; ") + "."
+}
+
+// offerBesideOtherDoubts names the guests only in the line itself. The other doubts take most of a concise answer, so
+// that has the line only if it is short.
+func (a *AddressAdvice) offerBesideOtherDoubts(s *collect.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
+	const mostConciseBytes = 160
+	switch entries := addressbook.Declare(b.Declared, guests); {
+	case len(guests) == 0:
+	case toolkit.Uncut(s, 0) || len(strings.Join(entries, "")) <= mostConciseBytes:
+		a.declare(b, entries, show.Either(len(entries) == 1, "the stopped guest below has", "the stopped guests below have"))
+	default:
+		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
+	}
+}
+
+// declare takes the subject and verb of its note, such as "it has".
+func (a *AddressAdvice) declare(b *addressbook.Book, entries []string, whoHas string) {
+	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
+	a.DeclarationNote = "If " + whoHas + " no address beyond those that pvelens knows, " + action
+	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
 }
 
 func (a AddressAdvice) tables() (tables []show.Table) {
