@@ -81,7 +81,8 @@ func (l *stackList) showsDiffers() bool {
 
 // label adds the machine to the name of a stack that another machine has too.
 func (l *stackList) label(row stackRow) string {
-	isShared := slices.ContainsFunc(l.Items, func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where })
+	isNamesake := func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where }
+	isShared := slices.ContainsFunc(l.Items, isNamesake) || slices.ContainsFunc(l.uncompared, isNamesake)
 	return show.ID(row.Name) + show.If(isShared, " in "+row.Text())
 }
 
