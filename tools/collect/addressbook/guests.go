@@ -45,7 +45,7 @@ func (b *Book) guests(c *collect.Cluster) {
 			b.miss("which guests run on %s", p.Node)
 		}
 		if cfg.BadLines > 0 {
-			b.miss("the configuration of %s has unparsable lines", p.Who())
+			b.miss("the configuration of %s has unparsable lines; correct them", p.Who())
 		}
 	}
 	for _, g := range c.State.Guests {

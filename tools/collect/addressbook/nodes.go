@@ -44,7 +44,7 @@ func (b *Book) sdn(c *collect.Cluster) (vnets []parse.Link) {
 		return nil
 	}
 	if config.Lost {
-		b.miss("the SDN configuration of cluster %s has unparsable lines", c.Name)
+		b.miss("the SDN configuration of cluster %s has unparsable lines; correct them", c.Name)
 	}
 	for _, n := range config.Value.Subnets {
 		b.reserveRole(n.Gateway, "gateway", "SDN subnet "+n.Network.String())
@@ -217,7 +217,7 @@ func (b *Book) storages(nodes []*nodeNet) {
 					b.reserve("storage", a, "server of storage %s", show.ID(st.ID))
 				}
 				if len(addresses) == 0 && !st.Disabled {
-					b.miss("the address of %s (storage %s) is not in any node's /etc/hosts or mount table", show.ID(server), show.ID(st.ID))
+					b.miss("the address of %s (storage %s) is not in any node's /etc/hosts or mount table; add it to /etc/hosts", show.ID(server), show.ID(st.ID))
 				}
 			}
 		}

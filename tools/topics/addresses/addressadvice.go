@@ -97,7 +97,7 @@ func (a *AddressAdvice) offerDeclaration(s *collect.Session, b *addressbook.Book
 	if len(guests) == 0 || len(entries) > mostConciseGuests && !toolkit.Uncut(s, 0) {
 		return
 	}
-	a.declare(b, entries, show.Either(len(guests) == 1, "it has", "they have"))
+	a.declare(b, entries, show.Either(len(guests) == 1, "If it has", "If they have"))
 	known := show.Each(guests, func(g addressbook.StoppedGuest) string {
 		return g.Who + " has " + cmp.Or(show.Few(show.Texts(g.Known)), "no known address")
 	})
@@ -111,17 +111,17 @@ func (a *AddressAdvice) offerBesideOtherDoubts(s *collect.Session, b *addressboo
 	switch entries := addressbook.Declare(b.Declared, guests); {
 	case len(guests) == 0:
 	case toolkit.Uncut(s, 0) || len(strings.Join(entries, "")) <= mostConciseBytes:
-		a.declare(b, entries, show.Either(len(entries) == 1, "the stopped guest below has", "the stopped guests below have"))
+		a.declare(b, entries, show.Either(len(guests) == 1, "A stopped guest is in doubt too. If it has", "Stopped guests are in doubt too. If they have"))
 	default:
 		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
 	}
 }
 
-// declare takes the subject and verb of its note, such as "it has".
-func (a *AddressAdvice) declare(b *addressbook.Book, entries []string, whoHas string) {
+// declare takes the beginning of its note, such as "If it has".
+func (a *AddressAdvice) declare(b *addressbook.Book, entries []string, beginning string) {
 	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
 	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
-	a.DeclarationNote = "If " + whoHas + " no address beyond those that pvelens knows, " + action
+	a.DeclarationNote = beginning + " no address beyond those that pvelens knows, " + action
 	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
 }
 

@@ -174,7 +174,7 @@ func unreadContainers(places []*collect.DockerPlace, remembered []portclaims.Cla
 	for _, p := range places {
 		switch status := p.Place.Status; {
 		case p.Place.Runtime == string(services.Kubernetes):
-			doubts = show.AppendOnce(doubts, "Kubernetes, which forwards ports without listening on them")
+			doubts = show.AppendOnce(doubts, "Kubernetes, which forwards ports without listening on them; check its services yourself")
 		case status == model.PlaceNoDocker, status == model.PlaceOK && p.Err == nil:
 		case status == model.PlaceDaemonStopped:
 			doubts = append(doubts, "its containers: "+p.Place.Reason+"; start Docker, or uninstall it if it is not used")
@@ -188,7 +188,7 @@ func unreadContainers(places []*collect.DockerPlace, remembered []portclaims.Cla
 			doubts = append(doubts, runtime.String()+": "+show.Join("; ", runtime.Reason, runtime.Hint))
 		}
 		for _, c := range p.Undescribed {
-			doubts = append(doubts, "container "+show.ID(c.Name)+", which Docker cannot inspect")
+			doubts = append(doubts, "container "+show.ID(c.Name)+", which Docker cannot inspect; remove it with `docker rm`")
 		}
 		for _, c := range show.Only(p.Containers, portclaims.HidesPorts) {
 			if !slices.ContainsFunc(remembered, func(seen portclaims.Claim) bool { return seen.Name == c.Name }) {
