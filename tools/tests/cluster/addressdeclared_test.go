@@ -146,7 +146,7 @@ func TestADeclarationIsOfferedBesideAnotherDoubt(t *testing.T) {
 		l.guests[vmid] = &addressGuest{kind: "qemu", name: "old", status: "stopped", config: fmt.Sprintf("net0: virtio=BC:24:11:00:03:%02d,bridge=vmbr0", vmid%100)}
 	}
 	addStoppedVM(300)
-	l.ip("10.0.0.99", "Docker cannot inspect", "A stopped guest is in doubt too. If it has", `no_other_addresses = ["300 old `)
+	l.ip("10.0.0.99", "Docker cannot inspect", "A stopped guest is in doubt too. If that guest has", `no_other_addresses = ["300 old `)
 	l.followAdvice()
 	l.ip("10.0.0.99", "Docker cannot inspect", "!no_other_addresses")
 
@@ -156,5 +156,5 @@ func TestADeclarationIsOfferedBesideAnotherDoubt(t *testing.T) {
 	if r := l.ip("10.0.0.99").(*addresses.AddressReport); r.Declaration != "" || !strings.Contains(r.DeclarationNote, "detail=detailed") {
 		t.Errorf("a concise answer has %+v", r.AddressAdvice)
 	}
-	l.expect(harness.Tool("check_ip_availability"), `{"address":"10.0.0.99","detail":"detailed"}`, "If they have", `"319 old `)
+	l.expect(harness.Tool("check_ip_availability"), `{"address":"10.0.0.99","detail":"detailed"}`, "If those guests have", `"319 old `)
 }

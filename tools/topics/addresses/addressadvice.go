@@ -111,7 +111,7 @@ func (a *AddressAdvice) offerBesideOtherDoubts(s *collect.Session, b *addressboo
 	switch entries := addressbook.Declare(b.Declared, guests); {
 	case len(guests) == 0:
 	case toolkit.Uncut(s, 0) || len(strings.Join(entries, "")) <= mostConciseBytes:
-		a.declare(b, entries, show.Either(len(guests) == 1, "A stopped guest is in doubt too. If it has", "Stopped guests are in doubt too. If they have"))
+		a.declare(b, entries, show.Either(len(guests) == 1, "A stopped guest is in doubt too. If that guest has", "Stopped guests are in doubt too. If those guests have"))
 	default:
 		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
 	}
