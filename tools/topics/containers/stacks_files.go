@@ -81,7 +81,8 @@ func (l *stackList) showsDiffers() bool {
 
 // label adds the machine to the name of a stack that another machine has too.
 func (l *stackList) label(row stackRow) string {
-	isShared := slices.ContainsFunc(l.Items, func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where })
+	isNamesake := func(other stackRow) bool { return other.Name == row.Name && other.Where != row.Where }
+	isShared := slices.ContainsFunc(l.Items, isNamesake) || slices.ContainsFunc(l.uncompared, isNamesake)
 	return show.ID(row.Name) + show.If(isShared, " in "+row.Text())
 }
 
@@ -153,7 +154,11 @@ func (l *stackList) withPreviews(t show.Table) show.Table {
 	if len(rows) > most {
 		return t.Noted("Preview\t`pvelens stacks NAME` prints the Compose command for each")
 	}
-	return t.NotedCommand("Preview", show.Each(rows, func(row stackRow) string { return row.Preview })...)
+	t = t.NotedCommand("Preview", show.Each(rows, func(row stackRow) string { return row.Preview })...)
+	if row := model.Find(rows, func(row stackRow) bool { return row.PreviewNote != "" }); row != nil {
+		t = t.Noted(row.PreviewNote)
+	}
+	return t
 }
 
 // unknownNotes also has the stacks that a filter of differences has left out. While the column is hidden, it leaves out
