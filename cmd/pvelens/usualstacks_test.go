@@ -23,8 +23,8 @@ func newUsualShopLab(t *testing.T, changes string) *shopLab {
 func TestAnEditOfAnyInputIsNamed(t *testing.T) {
 	t.Parallel()
 	newUsualShopLab(t, "").expect("stacks --json", exitOK, `"differs":false`, "!differs_unknown", "!preview_command")
-	const preview = "docker compose -p shop -f /opt/shop/compose.yaml up -d --dry-run"
-	for _, file := range []string{"/opt/shop/.env", "/opt/shop/parts/all.yaml", "/opt/base.yml"} {
+	const withFiles, byEnv = "docker compose -p shop -f /opt/shop/compose.yaml up -d --dry-run", "cd /opt/shop && docker compose -p shop up -d --dry-run"
+	for file, preview := range map[string]string{"/opt/shop/.env": byEnv, "/opt/shop/parts/all.yaml": withFiles, "/opt/base.yml": withFiles} {
 		lab := newUsualShopLab(t, "5m "+file+"\n")
 		lab.expect("stacks", exitOK, "shop: "+file+", changed 5 min", preview)
 		lab.expect("stacks shop", exitOK, file+" is newer", preview)

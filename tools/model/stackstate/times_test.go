@@ -135,6 +135,9 @@ func TestThePreviewHasTheFilesThatComposeWouldChoose(t *testing.T) {
 func TestThePreviewOfAnEnvFileLetsItChooseTheFiles(t *testing.T) {
 	m := newUsualShop()
 	m.file(envFile).ModifiedAt = edited
+	if s := m.shop(); s.Preview != "cd /opt/stacks/shop && docker compose -p shop up -d --dry-run" || s.PreviewNote != "" {
+		t.Errorf("%+v", s.FileVerdict)
+	}
 	copyTo(m, extraFile)
 	m.label(shopFile, extraFile)
 	if s := m.shop(); !strings.Contains(s.Preview, "-f "+extraFile) || !strings.Contains(s.PreviewNote, "COMPOSE_FILE") {
