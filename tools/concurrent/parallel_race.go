@@ -1,5 +1,5 @@
 //go:build race
 
-package collect
+package concurrent
 
 const detectsRaces = true
