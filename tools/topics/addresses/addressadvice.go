@@ -3,6 +3,7 @@ package addresses
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"pvelens/profiles"
@@ -105,11 +106,14 @@ func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book
 }
 
 // offerBesideOtherDoubts names the guests only in the line itself. The other doubts take most of a concise answer, so
-// that has the line only if it is short.
+// that has the line only if it is short. An entry cannot be shortened, so one that is too long to quote is left to init.
 func (a *AddressAdvice) offerBesideOtherDoubts(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
 	const mostConciseBytes = 160
 	switch entries := addressbook.Declare(b.Declared, guests); {
 	case len(guests) == 0:
+	case slices.ContainsFunc(entries, func(entry string) bool { return len(entry) > show.MaxQuote }):
+		a.Hint = "To clear the doubt about stopped guests, run `pvelens init`."
+		a.steps = append(a.steps, step{text: a.Hint})
 	case toolkit.Uncut(s, 0) || len(strings.Join(entries, "")) <= mostConciseBytes:
 		a.declare(b, entries, show.Either(len(guests) == 1, "A stopped guest is in doubt too. If that guest has", "Stopped guests are in doubt too. If those guests have"))
 	default:
