@@ -101,7 +101,7 @@ func TestADeclarationPassesToNoOtherGuest(t *testing.T) {
 func TestADeclarationIsOnlyForAStoppedGuest(t *testing.T) {
 	l := newDeclaredLab(t)
 	l.guests[201].config += "\nlock: suspended\nvmstate: local:201/vm-201-state-suspend.raw"
-	l.ip("10.0.0.99", "shows no sign of use", "!no_other_addresses = ")
+	l.ip("10.0.0.99", "shows no sign of use", "!no_other_addresses")
 }
 
 func TestAnIncompleteAddressHasAProblem(t *testing.T) {
@@ -159,5 +159,5 @@ func TestADeclarationIsOfferedBesideAnotherDoubt(t *testing.T) {
 	l.expect(harness.Tool("check_ip_availability"), `{"address":"10.0.0.99","detail":"detailed"}`, "If those guests have", `"319 old `)
 
 	l.guests[319].name = strings.Repeat("long-name.", 12) + "lan"
-	l.ip("10.0.0.99", "stopped guests, run `pvelens init`", "!no_other_addresses")
+	l.ip("10.0.0.99", "stopped guests, run `pvelens init`", "!no_other_addresses = ")
 }
