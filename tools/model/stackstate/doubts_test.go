@@ -78,9 +78,9 @@ func TestOnlyWhatCouldClashIsADoubt(t *testing.T) {
 
 func TestOnlyEnvFilesOfComposeCount(t *testing.T) {
 	m := newUsualShop()
-	m.write("/root/example/compose.yaml").References = []stackfiles.Reference{{Kind: stackfiles.EnvFile, Path: "../shared.env"}}
+	m.write("/root/example/compose.yaml").References = []stackfiles.Reference{{Kind: stackfiles.EnvFile, Path: "../site.env"}}
 	m.containers[0].Compose.EnvFiles = []string{"/srv/given.env"}
-	counted := []string{envFile, "/root/example/.env.sample", "/root/shared.env", "/srv/given.env"}
+	counted := []string{envFile, "/root/example/.env.sample", "/root/site.env", "/srv/given.env"}
 	for _, name := range append(counted[1:], "/opt/rails/.env") {
 		m.put(name)
 	}

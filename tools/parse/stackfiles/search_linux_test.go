@@ -33,7 +33,7 @@ var (
 func plantStacks(t *testing.T) {
 	files := map[string]string{
 		"/opt/link": "-> /volume1", "/opt/a/compose.yaml": "-> .secret", "/opt/big.yaml": webFile + "    ports: [8001:80]\n" + strings.Repeat("#\n", 1<<17),
-		"/opt/other.yaml": "token: planted\n", "/opt/shared.env": "APP_PORT=8002\nKEY=planted\n", "/opt/b/.env": "-> ../shared.env",
+		"/opt/other.yaml": "token: planted\n", "/opt/site.env": "APP_PORT=8002\nKEY=planted\n", "/opt/b/.env": "-> ../site.env",
 		"/opt/b/nowhere.env": "-> gone", "/opt/b/loop.env": "-> loop.env",
 	}
 	for _, path := range slices.Concat(searchedFiles, unsearchedFiles) {
@@ -69,8 +69,8 @@ func send(t *testing.T, id string, values ...string) Search {
 }
 
 func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
-	want := map[string]Fact[bool]{"/opt/big.yaml": {}, "/opt/other.yaml": {IsKnown: hasFilter}, "/opt/shared.env": {}, "/opt/b/.env": {}, "/opt/a/compose.yaml": {}}
-	for path, port := range map[string]int{"/opt/big.yaml": 8001, "/opt/shared.env": 8002, "/opt/b/.env": 8002} {
+	want := map[string]Fact[bool]{"/opt/big.yaml": {}, "/opt/other.yaml": {IsKnown: hasFilter}, "/opt/site.env": {}, "/opt/b/.env": {}, "/opt/a/compose.yaml": {}}
+	for path, port := range map[string]int{"/opt/big.yaml": 8001, "/opt/site.env": 8002, "/opt/b/.env": 8002} {
 		file, _ := s.File(path)
 		if slices.Contains(file.Ports.Values, PortRange{port, port}) != hasFilter || (file.Ports.Coverage == Literal) != hasFilter {
 			t.Errorf("%s: %+v", id, file)
