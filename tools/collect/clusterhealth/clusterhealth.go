@@ -18,7 +18,7 @@ func ReadReplication(s *session.Session, c *inventory.Cluster, e *session.Entry)
 	return session.Tell(s, e, "replication", parse.ReplicationStates).Value
 }
 
-// Read reads what a cluster's health is told from, all at once: the votes
+// Read collects the facts about a cluster's health in parallel: the votes
 // from one member, and from each node its versions, memory and clock.
 func Read(s *session.Session, inv *inventory.Inventory, c *inventory.Cluster) model.ClusterFacts {
 	v := model.ClusterFacts{Display: c.Name, Cluster: c.View(inv), Now: s.Judged, AsOf: !s.Judged.Equal(s.Begun)}
