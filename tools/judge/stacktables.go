@@ -20,11 +20,11 @@ func (r *Stack) Tables() []show.Table {
 		return r.Below(r.removalTable())
 	}
 	facts := show.Table{}.Noted(show.Beside("Differs", show.Texts(r.Differences)...)...)
-	if r.Preview != "" {
-		facts = facts.NotedCommand("Preview", r.Preview).Noted(r.PreviewNote)
-	}
 	if r.Unknown != nil {
 		facts = facts.Noted("Not compared\t" + r.Unknown.Reason)
+	}
+	if r.Preview != "" {
+		facts = facts.NotedCommand("Preview", r.Preview).Noted(r.PreviewNote)
 	}
 	for _, f := range r.Findings {
 		if f.Severity != Info && f.Code != "VOLUME_NOT_IN_BACKUP" { // which the mounts show

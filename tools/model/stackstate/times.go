@@ -48,9 +48,6 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 	for _, in := range inputs {
 		isEdited = c.compareTime(in, newest) || isEdited
 	}
-	if isEdited {
-		c.preview(inputs, newest, beside)
-	}
 	for _, m := range beside {
 		switch {
 		case c.isCopy(m):
@@ -58,6 +55,9 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 		case lastEdit(inputs).After(createdAt(m)):
 			c.unknown(model.UnknownAfterRun, "")
 		}
+	}
+	if isEdited || c.Unknown != nil && c.Unknown.Cause == model.UnknownAfterRun {
+		c.preview(inputs, newest, beside)
 	}
 }
 

@@ -115,7 +115,7 @@ func TestTimesDecide(t *testing.T) {
 		m := newUsualShop()
 		c.change(m)
 		s := m.shop()
-		if got := timeVerdict(s); got != c.want || (s.Preview != "") != strings.HasPrefix(got, "newer") {
+		if got := timeVerdict(s); got != c.want || (s.Preview != "") != (strings.HasPrefix(got, "newer") || got == string(model.UnknownAfterRun)) {
 			t.Errorf("%s: %q, want %q; preview %q", name, got, c.want, s.Preview)
 		}
 	}

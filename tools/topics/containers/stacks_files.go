@@ -102,8 +102,9 @@ func (l *stackList) withFileNotes(t show.Table) show.Table {
 			differing = append(differing, l.label(row)+": "+show.Join("; ", strings.Join(texts, "; "), show.More(len(found)-len(texts), "")))
 		}
 	}
-	t = l.withPreviews(t.Noted(show.Beside("Differs", differing...)...).Noted(show.Beside("File newer", l.newerNotes()...)...))
+	t = t.Noted(show.Beside("Differs", differing...)...).Noted(show.Beside("File newer", l.newerNotes()...)...)
 	t = t.Noted(show.Beside("File missing", missing...)...).Noted(show.Beside("Not compared", l.unknownNotes()...)...)
+	t = l.withPreviews(t)
 	return t.Noted(show.Beside("Removed", removed...)...)
 }
 
@@ -150,7 +151,11 @@ func (l *stackList) newerNotes() []string {
 // withPreviews prints a few commands. Each stack's own screen has its command.
 func (l *stackList) withPreviews(t show.Table) show.Table {
 	const most = 3
-	rows := show.Only(l.editedRows(), func(row stackRow) bool { return row.Preview != "" })
+	rows := l.editedRows()
+	if l.isAboutDifferences() {
+		rows = slices.Concat(rows, l.uncompared)
+	}
+	rows = show.Only(rows, func(row stackRow) bool { return row.Preview != "" })
 	if len(rows) > most {
 		return t.Noted("Preview\t`pvelens stacks NAME` prints the Compose command for each")
 	}
