@@ -123,8 +123,9 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 		return Search{IsCut: isCut}
 	}
 	s := Search{IsComplete: !complaints.ofSearch, Unsearched: slices.Collect(maps.Keys(out.stops))}
+	entered := out.enteredDirectories()
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
-		if mount == startOf(mount) {
+		if mount == startOf(mount) || entered[mount] {
 			continue
 		}
 		s.Unsearched = append(s.Unsearched, mount)
@@ -139,6 +140,19 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 	}
 	s.Files = out.readFiles(complaints.unopened)
 	return s
+}
+
+// enteredDirectories returns those in which the search has found a file. They can include a mount point, since find
+// does not stop at a bind mount of the filesystem on which it is.
+func (out printed) enteredDirectories() map[string]bool {
+	entered := map[string]bool{}
+	for file := range out.files {
+		start := startOf(file)
+		for dir := path.Dir(file); dir != start && dir != "/" && !entered[dir]; dir = path.Dir(dir) {
+			entered[dir] = true
+		}
+	}
+	return entered
 }
 
 // readFiles gives a symlink the contents of its target only if the search has also come to that by its own path.

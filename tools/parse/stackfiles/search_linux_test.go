@@ -126,6 +126,16 @@ func TestSearchOfAMachine(t *testing.T) {
 			t.Errorf("got %+v", s)
 		}
 	})
+	t.Run("a bind mount of the same filesystem", func(t *testing.T) {
+		testbed.SetUp(t, `
+			mount --bind /opt/stacks /opt/stacks
+			printf '/dev/a /opt/stacks ext4 rw 0 0\n' >>/proc/mounts`)
+		defer testbed.SetUp(t, `umount /opt/stacks; head -n 2 /proc/mounts >/run/mounts; cp /run/mounts /proc`)
+		s := send(t, "host-compose-files", "9")
+		if !s.Lacks("/opt/stacks/deleted/compose.yaml") || s.Lacks("/mnt/disk/deleted/compose.yaml") {
+			t.Errorf("the search stops at %q", s.Unsearched)
+		}
+	})
 	t.Run("BusyBox", func(t *testing.T) {
 		testbed.UseBusyBox(t)
 		for id, values := range routes {
