@@ -166,7 +166,7 @@ func (f *finder) sentence() string {
 	if !f.s.IsComplete() || len(f.out.NotSearched) > 0 {
 		sentence += " in what could be searched"
 	}
-	if f.query.address.IsValid() && f.query.port.Number == 0 {
+	if f.query.address.IsValid() && f.query.port.Number == 0 && f.inv != nil { // only a node can probe
 		return sentence + ". To probe the address, run " + toolkit.Suggestion(f.s, "ip", f.query.address.String()) + "."
 	}
 	if looksLikeVolume.MatchString(string(f.query.text)) {
