@@ -30,18 +30,19 @@ type Book struct {
 	// Declared is the profile with the ranges and entries that it has now.
 	Declared *profiles.Profile
 
-	s            *session.Session
-	inv          *inventory.Inventory
-	machines     map[string]machineName // guests and nodes, by their label in Holder.Who
-	nodes        []*nodeNet             // that could be asked
-	seen         map[netip.Addr][]model.NeighbourSeen
-	unlisted     []netip.Prefix                // SDN's subnets of which its own list of addresses says nothing
-	dynamic      []*networks.DynamicNIC        // of running guests whose addresses are not in the configuration
-	closed       []*networks.DynamicNIC        // of guests that do not run, with addresses that may be set inside
-	probed       atomic.Int32                  // addresses asked for in this call
-	isUnrecorded atomic.Bool                   // a replay lacks a probe
-	pingDenied   atomic.Pointer[session.Error] // why further probes would fail too
-	observed     bool                          // guests and containers were asked
+	s             *session.Session
+	inv           *inventory.Inventory
+	machines      map[string]machineName // guests and nodes, by their label in Holder.Who
+	nodes         []*nodeNet             // that could be asked
+	seen          map[netip.Addr][]model.NeighbourSeen
+	unlisted      []netip.Prefix                // SDN's subnets of which its own list of addresses says nothing
+	dynamic       []*networks.DynamicNIC        // of running guests whose addresses are not in the configuration
+	closed        []*networks.DynamicNIC        // of guests that do not run, with addresses that may be set inside
+	probed        atomic.Int32                  // addresses asked for in this call
+	isUnrecorded  atomic.Bool                   // a replay lacks a probe
+	hasFailedRead atomic.Bool                   // see [Book.missRead]
+	pingDenied    atomic.Pointer[session.Error] // why further probes would fail too
+	observed      bool                          // guests and containers were asked
 
 	places       []*inventory.Place   // the guests that have a configuration, without templates
 	guestLinks   []model.Uplink       // the bridges and VLANs on which guests have static addresses
@@ -97,7 +98,7 @@ func FromInventory(s *session.Session, inv *inventory.Inventory, segment *model.
 	var err error
 	if b.Declared, err = s.CurrentProfile(); err != nil {
 		b.Declared = s.Profile
-		b.miss("the profile's declarations, because it cannot be read any more")
+		b.missRead("the profile's declarations, because it cannot be read any more")
 	}
 	var nodes []*nodeNet
 	sites, _ := inventory.ChooseSites(s, inv, "")
@@ -106,7 +107,7 @@ func FromInventory(s *session.Session, inv *inventory.Inventory, segment *model.
 		func() { concurrent.Parallel(inv.Clusters, func(_ int, c *inventory.Cluster) { b.readSDN(c) }) },
 	)
 	for _, e := range inv.Unplaced {
-		b.miss("%s is unreachable, so its guests are unknown", e.Dest)
+		b.missRead("%s is unreachable, so its guests are unknown", e.Dest)
 	}
 	for _, c := range inv.Clusters {
 		b.guests(c)
@@ -128,6 +129,15 @@ func FromInventory(s *session.Session, inv *inventory.Inventory, segment *model.
 }
 
 func (b *Book) miss(format string, args ...any) { b.note(&b.missing, format, args...) }
+
+// missRead notes a doubt that has no remedy of its own, because a read has failed.
+func (b *Book) missRead(format string, args ...any) {
+	b.hasFailedRead.Store(true)
+	b.miss(format, args...)
+}
+
+// HasFailedRead reports whether a failed read keeps every address from being proven free.
+func (b *Book) HasFailedRead() bool { return b.hasFailedRead.Load() }
 
 // missOn notes a doubt that concerns only one network.
 func (b *Book) missOn(network netip.Prefix, format string, args ...any) {

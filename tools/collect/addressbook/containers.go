@@ -41,7 +41,7 @@ func (b *Book) nodesThemselves() {
 		found := slices.Concat(there.Installed, there.Left)
 		switch {
 		case err != nil:
-			b.miss("containers running directly on node %s: %s", n.Node, session.AsError(err).Message)
+			b.missRead("containers running directly on node %s: %s", n.Node, session.AsError(err).Message)
 		case len(found) > 0 && !docker.IsDockerHost(b.s, n.entry):
 			b.miss("%s containers running directly on node %s; add the node to docker_hosts", strings.Join(found, " and "), n.Node)
 		}
@@ -108,7 +108,7 @@ func (b *Book) surveyRuntimes(place *docker.DockerPlace) (found runtimeSurvey) {
 	running, err := query.Runtimes() // ReadContainers reports a failure
 	if err == nil && running.Docker == parse.Present {
 		if found.reserved, err = b.directory.ReadNetworks(place, query); err != nil && !session.IsUnrecorded(err) {
-			b.miss("Docker's networks in %s: %s", place.Name(), session.AsError(err).Message)
+			b.missRead("Docker's networks in %s: %s", place.Name(), session.AsError(err).Message)
 		}
 		return found
 	}
@@ -125,9 +125,9 @@ func (b *Book) checkRuntime(p *docker.DockerPlace, survey runtimeSurvey) bool {
 	case survey.isRootless, p.IsUnused && p.Guest != nil, status == model.PlaceOK && p.Err == nil, status == model.PlaceNoDocker && p.Guest != nil:
 		return true
 	case status == model.PlaceOK:
-		b.miss("containers in %s: %s", p.Name(), strings.TrimPrefix(session.AsError(p.Err).Message, p.Name()+": "))
+		b.missRead("containers in %s: %s", p.Name(), strings.TrimPrefix(session.AsError(p.Err).Message, p.Name()+": "))
 	case status == model.PlaceNoDocker:
-		b.miss("containers on Docker host %s: %s", p.Name(), p.Place.Reason)
+		b.missRead("containers on Docker host %s: %s", p.Name(), p.Place.Reason)
 	case status == model.PlaceGuestStopped:
 	case p.Place.Type == "qemu" && !p.HasRuntime():
 		b.notHeard(unheardGuest{who: p.Name(), reason: p.Place.Reason, onlyContainers: true})

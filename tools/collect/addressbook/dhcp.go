@@ -64,7 +64,7 @@ func (b *Book) readDHCP(places []*docker.DockerPlace) {
 			b.leased = append(b.leased, lease.Address)
 		}
 		if server.RecordsFailed {
-			b.miss("the DNS records of %s: %s", server.Who, server.UnreadRecords)
+			b.missRead("the DNS records of %s: %s", server.Who, server.UnreadRecords)
 		} else if server.UnreadRecords != "" {
 			b.note(&b.unreadRecords, "%s may have more DNS records: %s", server.Who, server.UnreadRecords)
 		}

@@ -20,7 +20,7 @@ import (
 // templates'.
 func (b *Book) guests(c *inventory.Cluster) {
 	if !c.Has(inventory.NeedConfigs) {
-		b.miss("configurations of cluster %s could not be read", c.Name)
+		b.missRead("configurations of cluster %s could not be read", c.Name)
 	}
 	rows := model.Index(model.Guests(c.View(b.inv), true), func(g *model.Guest) int { return g.VMID })
 	for i := range c.Configs { // also one that no list of guests has yet
@@ -44,7 +44,7 @@ func (b *Book) guests(c *inventory.Cluster) {
 			b.undetermined(p)
 		}
 		if p.HasFailedState() { // one that has just stopped would not answer for its addresses
-			b.miss("which guests run on %s", p.Node)
+			b.missRead("which guests run on %s", p.Node)
 		}
 		if cfg.BadLines > 0 {
 			b.miss("the configuration of %s has unparsable lines; correct them", p.Who())
@@ -52,7 +52,7 @@ func (b *Book) guests(c *inventory.Cluster) {
 	}
 	for _, g := range c.State.Guests {
 		if c.Has(inventory.NeedConfigs) && c.Config(g.VMID) == nil {
-			b.miss("the configuration of %s on %s is missing", show.Guest(g.Type, g.VMID, ""), g.Node)
+			b.missRead("the configuration of %s on %s is missing", show.Guest(g.Type, g.VMID, ""), g.Node)
 		}
 	}
 }

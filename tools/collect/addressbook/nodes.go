@@ -29,7 +29,7 @@ func (b *Book) readSDN(c *inventory.Cluster) (config session.Heard[*parse.SDN], 
 func (b *Book) sdn(c *inventory.Cluster) (vnets []parse.Link) {
 	config, given := b.readSDN(c)
 	if !given.Ok || given.Lost {
-		b.miss("SDN allocations of cluster %s could not be read", c.Name)
+		b.missRead("SDN allocations of cluster %s could not be read", c.Name)
 	}
 	for _, e := range given.Value {
 		who := "allocated by SDN"
@@ -42,7 +42,7 @@ func (b *Book) sdn(c *inventory.Cluster) (vnets []parse.Link) {
 		b.hold(model.Holder{Detail: strings.TrimSpace(who + " " + show.ID(e.Hostname)), Source: "sdn", Address: e.Address, MAC: e.MAC})
 	}
 	if !config.Ok {
-		b.miss("the SDN configuration of cluster %s could not be read", c.Name)
+		b.missRead("the SDN configuration of cluster %s could not be read", c.Name)
 		return nil
 	}
 	if config.Lost {
@@ -104,7 +104,7 @@ func (b *Book) read(at inventory.Site) *nodeNet {
 		n.Ports = netOf(b, n, "bridge-vlans", parse.BridgeVLANs)
 	}
 	if n.mounts == nil {
-		b.miss("the mounts of node %s could not be read", at.Node)
+		b.missRead("the mounts of node %s could not be read", at.Node)
 	}
 	for _, r := range n.routes {
 		for _, dev := range r.Devs {
@@ -118,7 +118,7 @@ func (b *Book) read(at inventory.Site) *nodeNet {
 func netOf[T any](b *Book, n *nodeNet, form string, parser func([]byte) (T, []parse.Note, error)) T {
 	h := session.Tell(b.s, n.entry, form, parser)
 	if !h.Ok || h.Lost {
-		b.miss("the network state of node %s could not be read completely", n.Node)
+		b.missRead("the network state of node %s could not be read completely", n.Node)
 	}
 	return h.Value
 }
@@ -206,7 +206,7 @@ func (b *Book) storages(nodes []*nodeNet) {
 	}
 	for _, c := range b.inv.Clusters {
 		if !c.Has(inventory.NeedCluster) {
-			b.miss("storages of cluster %s could not be read", c.Name)
+			b.missRead("storages of cluster %s could not be read", c.Name)
 			continue
 		}
 		for _, st := range c.Cluster.Storages {

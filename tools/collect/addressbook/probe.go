@@ -176,18 +176,20 @@ func (b *Book) askGuests(nics []*networks.DynamicNIC, observe func([]*networks.D
 // stopped one answers no ping.
 func (b *Book) guestsOf(nics []*networks.DynamicNIC) []*networks.DynamicNIC {
 	var out []*networks.DynamicNIC
-	known := map[*inventory.Place]bool{}
+	known, left := map[*inventory.Place]bool{}, networks.MaxObserved
 	for _, kind := range []string{"qemu", "lxc"} {
 		for _, d := range nics {
 			switch {
 			case d.Place.Type != kind || known[d.Place]:
 				continue
-			case len(out) < networks.MaxObserved:
+			case d.Place.Route() != nil: // its own SSH costs the node nothing
 				out = append(out, d)
+			case left > 0:
+				out, left = append(out, d), left-1
 			default:
 				b.notHeard(unheardGuest{who: d.Place.Who(), reason: fmt.Sprintf("not queried (limit: %d guests per call)", networks.MaxObserved)})
 				if hasAgent(d) {
-					b.miss("%s was not queried for its containers (limit: %d guests per call)", d.Place.Who(), networks.MaxObserved)
+					b.miss("%s was not queried for its containers (limit: %d guests per call); give VMs their own SSH, which has no limit", d.Place.Who(), networks.MaxObserved)
 				}
 			}
 			known[d.Place] = true

@@ -161,3 +161,10 @@ func TestADeclarationIsOfferedBesideAnotherDoubt(t *testing.T) {
 	l.guests[319].name = strings.Repeat("long-name.", 12) + "lan"
 	l.ip("10.0.0.99", "stopped guests, run `pvelens init`", "!no_other_addresses = ")
 }
+
+func TestAnOverlongDeclarationIsLeftToInit(t *testing.T) {
+	l := newAddressLab(t)
+	l.guests[201].name = strings.Repeat("long-name.", 12) + "lan"
+	l.stop(201)
+	l.ip("10.0.0.99", "shows no sign of use", "stopped guests, run `pvelens init`", "!no_other_addresses = ")
+}

@@ -33,6 +33,7 @@ type addressLab struct {
 	history  string
 	reserved []profiles.AddressRange
 	declared []profiles.DeclaredGuest
+	vms      []profiles.VM
 	// permitted are further networks, which come first in the profile.
 	permitted []string
 	guests    map[int]*addressGuest
@@ -104,7 +105,7 @@ func (l *addressLab) env() *session.Env {
 	backend.Source, backend.History = "", l.history
 	_, profile := collecttest.Behind(l.t, env)
 	profile.PermittedNetworks, profile.ReservedAddresses = show.Each(append(l.permitted, "10.0.0.0/24"), netip.MustParsePrefix), l.reserved
-	profile.NoOtherAddresses = l.declared
+	profile.NoOtherAddresses, profile.VMs = l.declared, l.vms
 	backend.Reload = func() (*profiles.Profile, error) {
 		edited := *profile
 		if l.edit == nil {

@@ -39,8 +39,9 @@ type step struct {
 
 const (
 	notReserved = "This does not reserve the address."
-	// mostConciseGuests keeps a declaration from filling a model's answer.
-	mostConciseGuests = 8
+	// These keep a declaration from filling a model's answer, of which other doubts would take most.
+	mostConciseBytes      = 480
+	mostBytesBesideDoubts = 160
 )
 
 func looksUnused(c judge.AddressCheck) bool { return c.Verdict == model.Free || c.NoSignOfUse }
@@ -56,12 +57,15 @@ func adviceFor(s *session.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	if c.Doubt != "" && b.HasUncheckedGuests(address) {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
 			toolkit.ObserveCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
-		advice.offerDeclaration(s, b, b.Undeclared(address))
+		advice.offerDeclaration(s, b, b.Undeclared(address), true)
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
 		advice.Hint = "To be sure, look at your router's list of devices, or start an LXC guest in this network."
 		advice.steps = []step{{text: advice.Hint}} // a range would not settle it
 	} else if c.NoSignOfUse {
-		advice.offerBesideOtherDoubts(s, b, b.Undeclared(address))
+		advice.offerDeclaration(s, b, b.Undeclared(address), false)
+	}
+	if c.NoSignOfUse && b.HasFailedRead() {
+		advice.addStep("If a read fails again, " + toolkit.Suggestion(s, "doctor") + " looks for the cause.")
 	}
 	advice.Hint = show.Join(" ", advice.Hint, notReserved)
 	return advice
@@ -93,40 +97,38 @@ func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, add
 	a.steps = append(a.steps, next)
 }
 
-func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
+// offerDeclaration prints the line that clears some stopped guests. An entry cannot be shortened, so one that is too
+// long to quote is left to init.
+func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest, isOnlyDoubt bool) {
 	entries := addressbook.Declare(b.Declared, guests)
-	if len(guests) == 0 || len(entries) > mostConciseGuests && !toolkit.Uncut(s, 0) {
+	switch {
+	case len(guests) == 0:
+		return
+	case slices.ContainsFunc(entries, func(entry string) bool { return len(entry) > show.MaxQuote }):
+		a.addStep("To clear the doubt about stopped guests, run `pvelens init`.")
+		return
+	case !toolkit.Uncut(s, 0) && len(strings.Join(entries, "")) > show.Either(isOnlyDoubt, mostConciseBytes, mostBytesBesideDoubts):
+		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
 		return
 	}
-	a.declare(b, entries, show.Either(len(guests) == 1, "If it has", "If they have"))
-	known := show.Each(guests, func(g addressbook.StoppedGuest) string {
-		return g.Who + " has " + cmp.Or(show.Few(show.Texts(g.Known)), "no known address")
-	})
-	a.StoppedGuests = strings.Join(known, "; ") + "."
-}
-
-// offerBesideOtherDoubts names the guests only in the line itself. The other doubts take most of a concise answer, so
-// that has the line only if it is short. An entry cannot be shortened, so one that is too long to quote is left to init.
-func (a *AddressAdvice) offerBesideOtherDoubts(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest) {
-	const mostConciseBytes = 160
-	switch entries := addressbook.Declare(b.Declared, guests); {
-	case len(guests) == 0:
-	case slices.ContainsFunc(entries, func(entry string) bool { return len(entry) > show.MaxQuote }):
-		a.Hint = "To clear the doubt about stopped guests, run `pvelens init`."
-		a.steps = append(a.steps, step{text: a.Hint})
-	case toolkit.Uncut(s, 0) || len(strings.Join(entries, "")) <= mostConciseBytes:
-		a.declare(b, entries, show.Either(len(guests) == 1, "A stopped guest is in doubt too. If that guest has", "Stopped guests are in doubt too. If those guests have"))
-	default:
-		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
+	condition := show.Either(len(guests) == 1, "A stopped guest is in doubt too. If that guest has", "Stopped guests are in doubt too. If those guests have")
+	if isOnlyDoubt {
+		condition = show.Either(len(guests) == 1, "If it has", "If they have")
+		a.StoppedGuests = strings.Join(show.Each(guests, knownAddresses), "; ") + "."
 	}
-}
-
-// declare takes the beginning of its note, such as "If it has".
-func (a *AddressAdvice) declare(b *addressbook.Book, entries []string, beginning string) {
 	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
 	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
-	a.DeclarationNote = beginning + " no address beyond those that pvelens knows, " + action
+	a.DeclarationNote = condition + " no address beyond those that pvelens knows, " + action
 	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
+}
+
+func knownAddresses(g addressbook.StoppedGuest) string {
+	return g.Who + " has " + cmp.Or(show.Few(show.Texts(g.Known)), "no known address")
+}
+
+// addStep takes a step that has no line to copy.
+func (a *AddressAdvice) addStep(text string) {
+	a.Hint, a.steps = show.Join(" ", a.Hint, text), append(a.steps, step{text: text})
 }
 
 func (a AddressAdvice) tables() (tables []show.Table) {

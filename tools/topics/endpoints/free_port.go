@@ -185,7 +185,7 @@ func unreadContainers(places []*docker.DockerPlace, remembered []portclaims.Clai
 			doubts = append(doubts, "its containers: "+p.Place.Reason+"; start Docker, or uninstall it if it is not used")
 		case p.Err != nil:
 			e := session.AsError(p.Err)
-			doubts = append(doubts, "its containers: "+show.Join("; ", strings.TrimPrefix(e.Message, p.Name()+": "), e.Hint))
+			doubts = append(doubts, "its containers: "+show.Join("; ", strings.TrimPrefix(e.Message, p.Name()+": "), cmp.Or(e.Hint, "try again")))
 		default:
 			doubts = append(doubts, "its containers: "+p.Place.Reason)
 		}

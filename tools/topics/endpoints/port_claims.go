@@ -28,7 +28,7 @@ func surveyProxies(s *session.Session, inv *inventory.Inventory) (hosts []servic
 	for _, gap := range quiet.Gaps() {
 		if !gap.Cause.IsLimit() {
 			s.Miss(gap.Node, (*session.Error)(&gap))
-			doubts = show.AppendOnce(doubts, "a machine that may have a proxy: "+gap.Message)
+			doubts = show.AppendOnce(doubts, "a machine that may have a proxy: "+gap.Message+"; "+cmp.Or(gap.Hint, "try again"))
 		}
 	}
 	places := show.Only(docker.ScannedPlaces(quiet, inv), func(p *docker.DockerPlace) bool { return mayProxy[p.Place.Subject("")] })
