@@ -14,7 +14,8 @@ import (
 
 // This file shares the replies of costly commands among the calls of one process. A call
 // uses only what was requested after it began, so that it sees every earlier repair. The exceptions
-// are a follow-up, which says how old its data is, and the monitor. storagereuse.go has the rules for storages.
+// are a follow-up, which says how old its data is, and the monitor.
+// collect/storages has the rules for storages.
 
 const (
 	FollowUpWithin = time.Minute
