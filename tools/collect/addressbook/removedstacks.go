@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
@@ -49,7 +50,7 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 // doubtStackFiles notes the fixed addresses that could not be read.
 func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Unanswered != nil {
-		b.miss("the Compose files in %s: %s; try again", r.Name(), session.AsError(r.Unanswered).Message)
+		b.miss("the Compose files in %s: %s; try again", r.Name(), strings.TrimPrefix(session.AsError(r.Unanswered).Message, r.Name()+": "))
 	}
 	const value = "a fixed address"
 	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
