@@ -114,6 +114,22 @@ var guestFactCommands = []Form{
 		Limit: 25, Cap: mib, exits: zero,
 		output: filteredFiles, variantOf: "node-fstab",
 	},
+	{
+		ID:      "qemu-host-keys",
+		Why:     "The host key with which init verifies a VM's own SSH",
+		Reveals: "Public SSH host keys; no comments",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
+			"grep", "-hsoE", "-m", "1",
+			"^(ssh-rsa|ssh-ed25519|ecdsa-sha2-nistp[0-9]+) AAAA[A-Za-z0-9+/=]+",
+			"/etc/ssh/ssh_host_ed25519_key.pub", "/etc/ssh/ssh_host_ecdsa_key.pub",
+			"/etc/ssh/ssh_host_rsa_key.pub",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 13,
+		Limit: 25, Cap: mib, exits: zero,
+		output: filteredFiles,
+	},
 }
 
 // fstabPattern matches a mount point with its type. It lists the types, because any other word

@@ -223,13 +223,15 @@ func TestFilesOfForms(t *testing.T) {
 	filtered := strings.Fields("/etc/pve/storage.cfg /etc/pve/datacenter.cfg /etc/pve/user.cfg /etc/pve/corosync.conf /etc/pve/jobs.cfg /etc/vzdump.conf /etc/apt /etc/pve/nodes " +
 		"/etc/pve/domains.cfg /etc/pve/notifications.cfg /etc/pve/status.cfg /etc/pve/sdn/ipams.cfg /etc/pve/sdn/dns.cfg /etc/pve/sdn/controllers.cfg")
 	never := strings.Fields("/proc/kmsg /etc/pve/priv /etc/shadow /root /home /etc/ssh /etc/subscription /etc/apt/auth.conf")
+	publicHostKeys := strings.Fields("/etc/ssh/ssh_host_ed25519_key.pub /etc/ssh/ssh_host_ecdsa_key.pub /etc/ssh/ssh_host_rsa_key.pub")
 	for _, f := range forms {
 		for _, word := range f.Argv[1:] {
 			if word != "/" && path.Clean(word) != strings.TrimSuffix(word, "/") && strings.HasPrefix(word, "/") {
 				t.Errorf("%s: %s is not in its shortest form", f.ID, word)
 			}
+			isPublicHostKey := f.ID == "qemu-host-keys" && slices.Contains(publicHostKeys, word)
 			for _, p := range never {
-				if under(p)(word) || under(p)(resolvedFile(word)) {
+				if !isPublicHostKey && (under(p)(word) || under(p)(resolvedFile(word))) {
 					t.Errorf("%s: reads %s", f.ID, word)
 				}
 			}
