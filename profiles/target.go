@@ -27,6 +27,8 @@ type Target struct {
 	UserKnownHosts   []string
 	GlobalKnownHosts []string
 	RevokedHostKeys  string
+	// VMHostKey is the host_key of an entry of vms. It counts only if the files have no key for the host.
+	VMHostKey string `json:",omitempty"`
 	// CheckHostIP also looks up the address that a direct connection has reached. RequiredRSASize is the least size of an
 	// RSA key in bits; 0 is not set.
 	CheckHostIP     bool `json:",omitempty"`

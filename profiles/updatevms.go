@@ -12,6 +12,7 @@ func (vm VM) assignments() (all []assignment) {
 	for _, a := range []assignment{
 		{key: "destination", value: vm.Destination}, {key: "ssh_user", value: vm.SSHUser},
 		{key: "identity_file", value: vm.IdentityFile}, {key: "become", value: cmp.Or(vm.Become, "none")},
+		{key: "host_key", value: vm.HostKey},
 	} {
 		if a.value != "" {
 			a.value, _ = quoteTOML(a.value) // strings always encode

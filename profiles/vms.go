@@ -19,6 +19,8 @@ type VM struct {
 	Destination string
 	// SSHUser and Become are not inherited from the profile. An empty IdentityFile is.
 	SSHUser, IdentityFile, Become string
+	// HostKey is the fingerprint that this login accepts if known_hosts has no key for it.
+	HostKey string
 }
 
 // Key returns the VM's key in vms.
@@ -65,6 +67,8 @@ func ParseVM(key string, settings map[string]string) (VM, error) {
 
 var vmKeyShape = regexp.MustCompile(`^(?:([A-Za-z0-9][A-Za-z0-9._-]{0,62})/)?([1-9][0-9]{2,8})$`)
 
+var fingerprintShape = regexp.MustCompile(`^SHA256:[A-Za-z0-9+/]{43}$`)
+
 func (vm *VM) set(name, value string) error {
 	var isValid bool
 	switch name {
@@ -78,6 +82,8 @@ func (vm *VM) set(name, value string) error {
 		vm.SSHUser, isValid = value, userShape.MatchString(value)
 	case "identity_file":
 		vm.IdentityFile, isValid = value, isConfigPath(value)
+	case "host_key":
+		vm.HostKey, isValid = value, fingerprintShape.MatchString(value)
 	case "become":
 		vm.Become = strings.ToLower(value)
 		isValid = slices.Contains([]string{"none", "sudo", "gate"}, vm.Become)

@@ -237,7 +237,7 @@ func (c *credentials) failure(err error) *Error {
 			e.Hint = "set identity_file in the profile to a key that was given to the gate's installer; " +
 				"those are listed in /etc/ssh/pvelens_authorized_keys on the host"
 		}
-		if c.node.target.User == "root" {
+		if c.node.target.User == "root" && !c.node.isVM {
 			e.Hint = authoriseRootAdvice() + ", or check PermitRootLogin and AllowUsers. If this login used to work, " +
 				"run systemctl status pve-cluster on the console: root's authorized_keys is stored in /etc/pve"
 		}

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"syscall"
 
@@ -19,6 +20,24 @@ func sshCommand(t *profiles.Target, profile *profiles.Profile, options ...string
 		args = []string{t.Name}
 	}
 	return desktop.Current.Line(slices.Concat([]string{"ssh"}, options, args)...)
+}
+
+// CopyKeyCommand returns the ssh-copy-id that authorises a key which a host is offered. It is "" on Windows, which
+// lacks that program. keptBack is an identity file that must not be authorised, or "".
+func CopyKeyCommand(h *Host, keptBack string) string {
+	login := *h.Profile
+	login.IdentityFile = "" // without -i, it takes the agent's keys or the default one
+	for _, file := range h.Target.IdentityFiles {
+		if _, err := os.Stat(file + ".pub"); err == nil && file != keptBack {
+			login.IdentityFile = file + ".pub"
+			break
+		}
+	}
+	args, err := login.SSHArgs(h.Target)
+	if err != nil || desktop.Current == desktop.Windows {
+		return ""
+	}
+	return desktop.Current.Line(append([]string{"ssh-copy-id"}, args...)...)
 }
 
 // unlockAdvice says how a key with a passphrase gets into the agent.

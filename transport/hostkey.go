@@ -20,6 +20,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
+	"pvelens/profiles"
 	"pvelens/tools/desktop"
 )
 
@@ -72,8 +73,20 @@ func (k *hostKeys) check(_ string, _ net.Addr, key ssh.PublicKey) error {
 		return invalid
 	case len(same) > 0 && !same[0].portless:
 		return k.changed(same[0], plain)
+	case k.ofVM != "" && !k.hasPlainKey():
+		return k.checkKeyOfVM(plain)
 	}
 	return k.unknown(plain)
+}
+
+func (k *hostKeys) checkKeyOfVM(key ssh.PublicKey) error {
+	if ssh.FingerprintSHA256(key) == k.ofVM {
+		return k.checkAddress(key)
+	}
+	return &Error{
+		Code: HostKey, Message: fmt.Sprintf("HOST KEY CHANGED: the VM's host_key is %s, got %s; not connecting", k.ofVM, shownKey(key)),
+		Hint: fmt.Sprintf("another machine may have its address; if `%s` on the VM's console shows the new fingerprint, make that its host_key", showCommand(key)),
+	}
 }
 
 // rsaBits returns the size of an RSA key, and 0 for another kind.
@@ -222,6 +235,7 @@ type hostKeys struct {
 	shown      string     // SHA-256 of the key that the server showed
 
 	destination  string
+	ofVM         string    // the fingerprint in the VM's entry of the profile, or ""
 	ofAddress    *hostKeys // for CheckHostIP; nil if it does not apply
 	leastRSABits int
 	caAlgorithms []string // nil is all but those with SHA-1
@@ -233,7 +247,7 @@ func (n *node) readKnownHosts(ctx context.Context, peer net.Addr) (*hostKeys, er
 	t, home := n.target, n.pool.opt.Getenv("HOME")
 	h := &hostKeys{
 		sshCommand: sshCommand(t, n.profile), names: namesOf(t.HostName, t.Port, t.HostKeyAlias),
-		destination: t.Name, leastRSABits: t.RequiredRSASize, caAlgorithms: t.CASignatureAlgorithms,
+		destination: t.Name, ofVM: t.VMHostKey, leastRSABits: t.RequiredRSASize, caAlgorithms: t.CASignatureAlgorithms,
 	}
 	if tcp, ok := peer.(*net.TCPAddr); ok && t.CheckHostIP && n.via == nil && !tcp.IP.IsLoopback() && tcp.IP.String() != t.HostName {
 		h.ofAddress = &hostKeys{names: namesOf(tcp.IP.String(), t.Port, "")[:1]}
@@ -391,11 +405,7 @@ func (k *hostKeys) algorithms() []string {
 		if slices.ContainsFunc(k.keys, func(l knownKey) bool { return l.marker == "cert-authority" }) {
 			certs = append(certs, cert)
 		}
-		keyType := algo
-		if strings.HasPrefix(algo, "rsa-") {
-			keyType = ssh.KeyAlgoRSA
-		}
-		switch same := k.ofKind(keyType); {
+		switch same := k.ofKind(keyTypeOf(algo)); {
 		case len(same) == 0, k.isMarkedRevoked(same[0].key):
 			other = append(other, algo)
 		case certs == nil && len(k.revoked) > 0: // only the certificate shows that its authority is revoked
@@ -407,9 +417,27 @@ func (k *hostKeys) algorithms() []string {
 	return slices.Concat(certs, known, other)
 }
 
+func keyTypeOf(algorithm string) string {
+	if strings.HasPrefix(algorithm, "rsa-") {
+		return ssh.KeyAlgoRSA
+	}
+	return algorithm
+}
+
 // isMarkedRevoked leaves out RevokedHostKeys, which does not change what ssh asks for.
 func (k *hostKeys) isMarkedRevoked(key ssh.PublicKey) bool {
 	return slices.ContainsFunc(k.revoked, func(l knownKey) bool { return l.marker == "revoked" && equalKeys(l.key, key) })
+}
+
+// askedFor returns the algorithms that a target is asked for, in order. allowed are those of its ssh_config.
+func (k *hostKeys) askedFor(t *profiles.Target, allowed []string) []string {
+	switch {
+	case t.HostKeyAlgorithms == nil:
+		return k.algorithms()
+	case t.PreferKnownHostKeys:
+		return k.reorder(allowed)
+	}
+	return allowed
 }
 
 // reorder returns the allowed algorithms, and no others, in the order of algorithms.

@@ -49,6 +49,20 @@ func ParseReportedKey(blob []byte) (_ ReportedKey, ok bool) {
 // String is the key's kind and fingerprint.
 func (r ReportedKey) String() string { return shownKey(r.key) }
 
+// Fingerprint is the key's SHA-256, as ssh-keygen prints it.
+func (r ReportedKey) Fingerprint() string { return ssh.FingerprintSHA256(r.key) }
+
+// KeyShownTo returns the one of a server's keys that it shows to a client which knows none of them.
+func KeyShownTo(t *profiles.Target, keys []ReportedKey) (_ ReportedKey, ok bool) {
+	for _, algorithm := range new(hostKeys).askedFor(t, t.HostKeyAlgorithms) {
+		i := slices.IndexFunc(keys, func(r ReportedKey) bool { return r.key.Type() == keyTypeOf(algorithm) })
+		if i >= 0 && slices.Contains(hostKeyAlgorithms, algorithm) {
+			return keys[i], true
+		}
+	}
+	return ReportedKey{}, false
+}
+
 // ConflictAt returns an *Error if the key is revoked, or if a target is known with another one of its kind.
 func (r ReportedKey) ConflictAt(t *profiles.Target) error {
 	known := listedKeys(t)

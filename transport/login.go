@@ -203,11 +203,7 @@ func clientConfig(t *profiles.Target, keys *hostKeys, who *credentials) (*ssh.Cl
 			}
 		}
 	}
-	if t.HostKeyAlgorithms == nil {
-		cfg.HostKeyAlgorithms = keys.algorithms()
-	} else if t.PreferKnownHostKeys {
-		cfg.HostKeyAlgorithms = keys.reorder(cfg.HostKeyAlgorithms)
-	}
+	cfg.HostKeyAlgorithms = keys.askedFor(t, cfg.HostKeyAlgorithms)
 	return cfg, nil
 }
 

@@ -24,6 +24,7 @@ type node struct {
 	signers    []byte
 	knownHosts []byte
 	profile    *profiles.Profile // for hints; may be nil
+	isVM       bool              // for hints
 	timeout    time.Duration
 
 	turn chan struct{} // a token for who looks for a connection; it guards the rest
@@ -50,7 +51,7 @@ func (p *Pool) node(h *Host) (*node, error) {
 			p.nodes[key] = &node{
 				pool: p, target: t, via: n, key: key, signers: h.Signers, knownHosts: h.KnownHosts,
 				timeout: cmp.Or(h.ConnectTimeout, defaultConnectTimeout), turn: make(chan struct{}, 1),
-				profile: h.Profile,
+				profile: h.Profile, isVM: h.VMID != 0 && t == h.Target,
 			}
 			if t.ConnectTimeout > 0 {
 				p.nodes[key].timeout = min(p.nodes[key].timeout, t.ConnectTimeout)

@@ -169,7 +169,7 @@ func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*session.Bac
 		VMHost: func(ctx context.Context, vm profiles.VM) (*transport.Host, error) {
 			host, err := resolveHost(ctx, resolver, p.ForVM(vm), vm.Destination, allowlist.VM)
 			if err == nil {
-				host.VMID = vm.VMID
+				host.VMID, host.Target.VMHostKey = vm.VMID, vm.HostKey
 			}
 			return host, err
 		},
