@@ -1,16 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
+	"pvelens/tools/model"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/setup"
+	"pvelens/transport"
 )
 
 // parseVMEntry reads VMID=DESTINATION[,KEY=VALUE…]. Become stays empty unless it is given.
@@ -62,19 +64,40 @@ func (m *monitorSetup) setUpVMs(ctx context.Context) error {
 	chosen, err := m.chooseVMs(ctx, found)
 	for _, vm := range chosen {
 		if err := m.addVM(ctx, backend, vm); err != nil && ctx.Err() == nil {
-			bad := session.AsError(err)
-			m.tell(show.CleanError(bad.Message))
-			if bad.Hint != "" {
-				m.tell("Fix: " + show.CleanError(bad.Hint))
-			}
-			m.warn("VM " + vm.Key() + " was not added. To try again, run: " + m.again("--vm "+shellWord(vm.Key())+"=USER@HOST"))
+			m.explainFailedVM(ctx, backend, vm, session.AsError(err))
 		}
 	}
 	return err
 }
 
-// chooseVMs asks only if the owner's SSH files know one of the VMs, since an unknown host key is refused.
+func (m *monitorSetup) explainFailedVM(ctx context.Context, backend *session.Backend, vm profiles.VM, bad *session.Error) {
+	m.tell(show.CleanError(bad.Message))
+	if bad.Hint != "" {
+		m.tell("Fix: " + show.CleanError(bad.Hint))
+	}
+	if host, err := backend.VMHost(ctx, vm); err == nil && bad.Code == show.AuthFailed {
+		if copyKey := transport.CopyKeyCommand(host, m.gateKey(vm, host)); copyKey != "" {
+			entry := vm.Key() + "=" + vm.Destination + show.If(vm.HostKey != "", ",host_key="+vm.HostKey)
+			m.tell("To authorise your key in the VM and try again, run:", copyKey, m.again("--vm "+shellWord(entry)))
+		}
+	}
+	flag := show.If(vm.HostKey == "", "--vm "+shellWord(vm.Key())+"=USER@HOST") // which does not ask the VM for its key
+	m.warn("VM " + vm.Key() + " was not added. To try again, run: " + m.again(flag))
+}
+
+// gateKey returns the file of the key that the nodes' gates restrict, or "". It should open no shell anywhere.
+func (m *monitorSetup) gateKey(vm profiles.VM, host *transport.Host) string {
+	if m.current.Become != string(allowlist.ViaGate) || vm.IdentityFile != "" || !host.Target.HasProfileKey {
+		return ""
+	}
+	return host.Target.IdentityFiles[0]
+}
+
+// chooseVMs asks only if it has a host key for one of the VMs, since an unknown one is refused.
 func (m *monitorSetup) chooseVMs(ctx context.Context, found []setup.FoundVM) ([]profiles.VM, error) {
+	for _, vm := range show.Only(found, func(vm setup.FoundVM) bool { return vm.Destination == "" && vm.Note != "" }) {
+		m.introduce("SSH is not offered for " + labelOfVM(vm) + ": " + vm.Note + ".")
+	}
 	proposed := show.Only(found, func(vm setup.FoundVM) bool { return vm.Destination != "" })
 	if len(proposed) == 0 {
 		if len(found) > 0 {
@@ -82,42 +105,96 @@ func (m *monitorSetup) chooseVMs(ctx context.Context, found []setup.FoundVM) ([]
 		}
 		return nil, nil
 	}
-	lines := []string{aboutVMs + " Your ssh_config and known_hosts suggest:"}
-	for _, vm := range proposed {
-		lines = append(lines, "  "+vm.Label+show.If(vm.Cluster != "", " in "+show.ID(vm.Cluster))+": "+show.Join(", which is ", vm.Destination, vm.Note))
+	m.showProposedVMs(proposed)
+	chosen, err := m.pickVMs(ctx, proposed)
+	var entries []profiles.VM
+	for _, vm := range chosen {
+		if vm.ReportedKey != "" {
+			if vm.Destination, err = m.askForUser(ctx, vm); err != nil {
+				break
+			}
+		}
+		entries = append(entries, vm.VM)
 	}
-	example := proposed[0].Key() + "=USER@HOST"
-	m.introduce(lines...)
-	m.introduce("With a yes, pvelens logs in, checks that the machine is that VM, and tries sudo unless the user is root. " +
-		show.If(len(proposed) > 1, "To choose some, type their VMIDs. ") + "For another login or VM, type " + example + ".")
+	return entries, err
+}
+
+func labelOfVM(vm setup.FoundVM) string { return show.Join(" in ", vm.Label, show.ID(vm.Cluster)) }
+
+func (m *monitorSetup) showProposedVMs(proposed []setup.FoundVM) {
+	var known, reported []string
+	for _, vm := range proposed {
+		if vm.ReportedKey == "" {
+			known = append(known, "  "+labelOfVM(vm)+": "+show.Join(", which is ", vm.Destination, vm.Note))
+		} else {
+			reported = append(reported, "  "+labelOfVM(vm)+": "+show.Join(", which is ", profiles.HostPart(vm.Destination), vm.Note), "    "+vm.ReportedKey)
+		}
+	}
+	m.introduce(aboutVMs)
+	if known != nil {
+		m.introduce(append([]string{"Your ssh_config and known_hosts suggest:"}, known...)...)
+	}
+	if reported != nil {
+		m.introduce(append([]string{"Where Docker runs, the guest agent reports the address and host key:"}, reported...)...)
+	}
+	m.introduce("With a yes, pvelens " + show.If(reported != nil, "asks for your user name, ") +
+		"logs in, checks that the machine is that VM, and tries sudo unless the user is root. " +
+		show.If(reported != nil, "It trusts a reported key only for that VM, and does not change known_hosts. ") +
+		show.If(len(proposed) > 1, "To choose some, type their VMIDs. ") + "For another login or VM, type " + proposed[0].Key() + "=USER@HOST.")
+}
+
+func (m *monitorSetup) pickVMs(ctx context.Context, proposed []setup.FoundVM) ([]setup.FoundVM, error) {
 	for {
 		typed, err := m.readAnswer(ctx, "Read "+show.Either(len(proposed) > 1, "these VMs", "this VM")+" over SSH? [y/N]")
 		switch {
 		case err != nil, typed == "", replyNo.matches(typed):
 			return nil, err
 		case replyYes.matches(typed):
-			return show.Each(proposed, func(vm setup.FoundVM) profiles.VM { return vm.VM }), nil
+			return proposed, nil
 		}
 		if chosen, ok := typedVMs(typed, proposed); ok {
 			return chosen, nil
 		}
-		fmt.Fprintf(m.err, "Please type y, n, or entries such as %s or %s.\n", proposed[0].Key(), example)
+		fmt.Fprintf(m.err, "Please type y, n, or entries such as %[1]s or %[1]s=USER@HOST.\n", proposed[0].Key())
+	}
+}
+
+// askForUser returns a VM's destination with the user that the owner types.
+func (m *monitorSetup) askForUser(ctx context.Context, vm setup.FoundVM) (string, error) {
+	preset := profiles.UserPart(vm.Destination)
+	for {
+		typed, err := m.readAnswer(ctx, "Which user logs in to "+labelOfVM(vm)+"? ["+preset+"]")
+		if err != nil {
+			return "", err
+		}
+		destination := cmp.Or(typed, preset) + "@" + profiles.HostPart(vm.Destination)
+		if entry, err := profiles.ParseVM(vm.Key(), map[string]string{"destination": destination}); err == nil && !strings.ContainsAny(typed, "@/") {
+			return entry.Destination, nil
+		}
+		fmt.Fprintln(m.err, "Please type only the name, such as root.")
 	}
 }
 
 const aboutVMs = "A VM is read much faster over its own SSH, and then needs no guest agent."
 
-// typedVMs reads the keys of proposed VMs, and entries as for --vm.
-func typedVMs(typed string, proposed []setup.FoundVM) (chosen []profiles.VM, ok bool) {
+// typedVMs reads the keys of proposed VMs, and entries as for --vm. An entry for a proposed VM gets its host key.
+func typedVMs(typed string, proposed []setup.FoundVM) (chosen []setup.FoundVM, ok bool) {
 	for word := range strings.FieldsSeq(typed) {
 		word = strings.TrimSuffix(word, ",")
+		key, _, isEntry := strings.Cut(word, "=")
+		proposal := model.Find(proposed, func(p setup.FoundVM) bool { return p.Key() == key })
+		if proposal != nil && !isEntry {
+			chosen = append(chosen, *proposal)
+			continue
+		}
 		vm, err := parseVMEntry(word)
-		if i := slices.IndexFunc(proposed, func(p setup.FoundVM) bool { return p.Key() == word }); i >= 0 {
-			vm = proposed[i].VM
-		} else if err != nil {
+		if err != nil {
 			return nil, false
 		}
-		chosen = append(chosen, vm)
+		if proposal != nil {
+			vm.HostKey = cmp.Or(vm.HostKey, proposal.HostKey)
+		}
+		chosen = append(chosen, setup.FoundVM{VM: vm})
 	}
 	return chosen, true
 }

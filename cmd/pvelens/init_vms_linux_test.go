@@ -26,11 +26,16 @@ const (
 	addressOf110 = "192.168.1.33"
 )
 
+const someFingerprint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"
+
 // A vmOwner has real SSH files, and the demo cluster with simulated SSH servers in its VMs. Nothing is dialled.
 type vmOwner struct {
 	*computer
 	mu     sync.Mutex
 	logins []string
+	// login replaces the simulated SSH servers, and alter changes the replies of nodes. Either may be nil.
+	login func(context.Context, *transport.Host, allowlist.Command) (transport.Result, error)
+	alter func(allowlist.Command, *fixtures.Answer)
 }
 
 func newVMOwner(t *testing.T, settings, sshConfig string, knownHosts ...string) *vmOwner {
@@ -59,11 +64,17 @@ func (o *vmOwner) open(a *app, p *profiles.Profile) (*session.Backend, error) {
 		return nil, err
 	}
 	b.Now, b.History, p.Probe = func() time.Time { return cluster.Clock }, "", false
-	b.Connections = session.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
+	b.Connections = session.ConnectionsOf(transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(ctx context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
+		if h.VMID != 0 && o.login != nil {
+			return o.login(ctx, h, c)
+		}
 		if h.VMID != 0 {
 			return o.answer(h, c)
 		}
 		reply, _ := nodes[h.Target.Name].Answer(c)
+		if o.alter != nil {
+			o.alter(c, &reply)
+		}
 		return transport.Result{Stdout: reply.Stdout, Stderr: reply.Stderr, Exit: reply.Exit, HostKey: h.Target.Name}, nil
 	}}))
 	return b, nil
@@ -97,7 +108,7 @@ func (o *vmOwner) wantVMs(want ...string) {
 	o.t.Helper()
 	var got []string
 	for _, vm := range o.app(nil).selectedProfile().VMs {
-		got = append(got, oneLine(fmt.Sprintln(vm.Key(), vm.Destination, vm.Become, vm.SSHUser, vm.IdentityFile)))
+		got = append(got, oneLine(fmt.Sprintln(vm.Key(), vm.Destination, vm.Become, vm.SSHUser, vm.IdentityFile, vm.HostKey)))
 	}
 	if !slices.Equal(got, want) {
 		o.t.Errorf("the profile has %q, want %q", got, want)
@@ -158,6 +169,8 @@ func TestInitSavesAVMOnlyIfItsLoginWorks(t *testing.T) {
 		{"", "110=pvelens@box,identity_file=~/k", "through its gate", "110 pvelens@box gate ~/k"},
 		{"", "110=dora@box", "still wait for the guest agent", "110 dora@box none"},
 		{"vms.110 = { destination = 'old', ssh_user = 'ben', identity_file = '~/k', become = 'sudo' }", "110=root@box", "over SSH", "110 root@box none root ~/k"},
+		{"vms.110 = { destination = 'old', host_key = '" + someFingerprint + "' }", "110=root@box", "over SSH", "110 root@box none " + someFingerprint},
+		{"", "110=box,host_key=MD5:00", "must be a fingerprint", ""},
 		{"", "110=unknown.test --offline", "without connecting", "110 unknown.test none"},
 		{"", "110=ben@box", "would be no faster", ""},
 		{"", "110=dora@box,become=sudo", "sudo failed", ""},

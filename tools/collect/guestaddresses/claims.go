@@ -221,6 +221,17 @@ func (d Directory) HolderOf(a netip.Addr) string {
 	return model.ValueOr(model.Find(d.allClaims()[a], func(c claim) bool { return c.standing > past }), claim{}).who
 }
 
+// OtherClaimant names a machine besides a guest that has an address or is configured to have it, or returns "".
+// Unlike [Directory.Listed], it does not weigh the claims, since a guest can make its own as strong as it likes.
+func (d Directory) OtherClaimant(p *inventory.Place, a netip.Addr) string {
+	return model.ValueOr(model.Find(d.allClaims()[a], func(c claim) bool {
+		if c.guest == nil {
+			return c.deviceMAC == "" || c.isLive
+		}
+		return keyOf(c.guest) != keyOf(p) && (c.isConfigured || c.guest.Status == model.Running)
+	}), claim{}).who
+}
+
 // rivalOf returns the best claim of another machine that outweighs a guest's, or nil.
 func (d Directory) rivalOf(own claim) *claim {
 	if own.standing == holding {

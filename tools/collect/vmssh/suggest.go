@@ -1,13 +1,16 @@
-// Package vmssh finds the SSH destinations at which the owner has already reached a VM. It never
-// connects to one.
+// Package vmssh finds the SSH destination of a VM: one at which the owner has reached it, or else the address
+// and host key that it reports. It never connects to one.
 package vmssh
 
 import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 
 	"pvelens/profiles"
+	"pvelens/tools/collect/addressbook"
+	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/networks"
 	"pvelens/tools/concurrent"
@@ -27,11 +30,20 @@ type Known struct {
 	domains []string
 	// nodeKeys keeps a guest from getting a node proposed by claiming its name or address.
 	nodeKeys []string
+	// directory reads the addresses of all machines when it is first called.
+	directory func() guestaddresses.Directory
 }
 
 // Read resolves the aliases of ssh_config.
-func Read(s *session.Session, aliases []string) *Known {
+func Read(s *session.Session, inv *inventory.Inventory, aliases []string) *Known {
 	k := &Known{s: s, domains: slices.Concat(s.Profile.ProbeDomains, localDomains)}
+	k.directory = sync.OnceValue(func() guestaddresses.Directory {
+		addressbook.FromInventory(s, inv, nil) // which tells the directory the addresses and neighbours of the nodes
+		directory, guests := guestaddresses.Open(s, inv), guestaddresses.Guests(inv)
+		directory.ReadFromNodes(guests)
+		directory.AskUnknownVMs(guests)
+		return directory
+	})
 	for _, e := range s.Nodes {
 		host, err := s.HostOf(s.Ctx, e)
 		if err != nil {
@@ -56,9 +68,35 @@ func (k *Known) resolve(name string) *profiles.Target {
 	return host.Target
 }
 
-// Suggest returns a VM's most likely destination, or nil. An alias wins, because it has the user and the key.
-func (k *Known) Suggest(p *inventory.Place) *profiles.Target {
+// A Suggestion is a VM's most likely destination.
+type Suggestion struct {
+	// Target is nil if there is none.
+	Target *profiles.Target
+	// Key is set if known_hosts has none for the target, and the VM has reported its own.
+	Key *transport.ReportedKey
+	// Objection says why what the VM reports cannot be used, if there is no target.
+	Objection string
+}
+
+// Suggest prefers a destination whose host key is known. It asks a VM for its key only if it runs Docker.
+func (k *Known) Suggest(p *inventory.Place) Suggestion {
 	addresses := addressesOf(k.s, p)
+	used := k.usedDestination(p, addresses)
+	switch {
+	case used != nil && len(transport.KnownKeys(used)) > 0, !runsDocker(k.s, p):
+		return Suggestion{Target: used}
+	case used != nil:
+		return k.withReportedKey(p, used, Suggestion{Target: used}) // an authority or a program may vouch for its key
+	}
+	return k.atReportedAddress(p, addresses)
+}
+
+// usedDestination returns one that the owner's SSH files have, or nil. An alias wins, because it has the user and the key.
+func (k *Known) usedDestination(p *inventory.Place, addresses []string) *profiles.Target {
+	isUsable := func(t *profiles.Target) bool {
+		isForge := t.User == "git" // which gives no shell
+		return !isForge && (!slices.Contains(addresses, t.HostName) || k.otherClaimant(p, t.HostName) == "")
+	}
 	isNamed := func(host string) bool {
 		return strings.HasPrefix(strings.ToLower(host)+".", strings.ToLower(p.Name)+".")
 	}
@@ -72,7 +110,7 @@ func (k *Known) Suggest(p *inventory.Place) *profiles.Target {
 		if isNamed(t.Name) || isNamed(t.HostName) {
 			score++
 		}
-		if score > bestScore && t.User != "git" { // a forge in the VM gives no shell
+		if score > bestScore && isUsable(t) {
 			best, bestScore = t, score
 		}
 	}
@@ -81,7 +119,7 @@ func (k *Known) Suggest(p *inventory.Place) *profiles.Target {
 	}
 	qualified := show.Each(k.domains, func(domain string) string { return p.Name + "." + domain })
 	for _, name := range slices.Concat([]string{p.Name}, qualified, addresses) {
-		if t := k.resolve(name); t != nil && t.User != "git" && len(transport.KnownKeys(t)) > 0 {
+		if t := k.resolve(name); t != nil && len(transport.KnownKeys(t)) > 0 && isUsable(t) {
 			return t
 		}
 	}
@@ -117,5 +155,6 @@ func addressesOf(s *session.Session, p *inventory.Place) []string {
 		}
 	}
 	show.Sort(found, netip.Addr.Compare) // IPv4 first
+	found = slices.Compact(found)
 	return show.Texts(found[:min(len(found), mostAddresses)])
 }

@@ -19,17 +19,20 @@ import (
 type FoundVM struct {
 	profiles.VM
 	Label string
-	// Note says where a proposed alias leads, or what a verified login can read.
+	// Note says where a proposed alias leads, why nothing is proposed, or what a verified login can read.
 	Note string
+	// ReportedKey is the kind and fingerprint of HostKey, if only the VM itself vouches for that.
+	ReportedKey string
 }
 
-// DiscoverVMs returns the running Linux VMs that have no SSH destination, with those that known_hosts
-// and the aliases of ssh_config suggest. It connects to none of these.
+// DiscoverVMs returns the running Linux VMs that have no SSH destination, with those that known_hosts,
+// the aliases of ssh_config or the VMs themselves suggest. It connects to none of these.
 func DiscoverVMs(ctx context.Context, backend *session.Backend, aliases []string) ([]FoundVM, error) {
 	s, err := openForInit(ctx, backend)
 	if err != nil {
 		return nil, err
 	}
+	s.UseDeepDeadline() // each VM's agent is asked three times in sequence
 	defer s.Close()
 	if !mayConnectToVMs(s) {
 		return nil, nil
@@ -45,11 +48,15 @@ func DiscoverVMs(ctx context.Context, backend *session.Backend, aliases []string
 	if len(vms) == 0 {
 		return nil, nil
 	}
-	known := vmssh.Read(s, aliases)
+	known := vmssh.Read(s, inv, aliases)
 	return concurrent.Each(vms, func(p *inventory.Place) FoundVM {
-		found := FoundVM{VM: newVMEntry(p), Label: p.Who()}
-		switch t := known.Suggest(p); {
+		found, suggestion := FoundVM{VM: newVMEntry(p), Label: p.Who()}, known.Suggest(p)
+		switch t := suggestion.Target; {
 		case t == nil:
+			found.Note = suggestion.Objection
+		case suggestion.Key != nil:
+			found.Destination, found.Note = t.User+"@"+t.Name, show.If(t.HostName != t.Name, show.Clean(t.HostName))
+			found.HostKey, found.ReportedKey = suggestion.Key.Fingerprint(), suggestion.Key.String()
 		case slices.Contains(aliases, t.Name):
 			found.Destination, found.Note = t.Name, show.Clean(t.User+"@"+t.HostName)
 		default:
@@ -87,7 +94,8 @@ func VerifyVM(ctx context.Context, backend *session.Backend, vm profiles.VM) (Fo
 	found.Cluster = newVMEntry(p).Cluster
 	if old, ok := listedVM(s, p); ok && (old.Cluster != "" || found.Cluster == "" || old.Destination == vm.Destination) {
 		found.Cluster, found.IdentityFile = old.Cluster, cmp.Or(vm.IdentityFile, old.IdentityFile)
-		if old.SSHUser != "" { // which would override the new destination's user
+		found.HostKey = cmp.Or(vm.HostKey, old.HostKey) // a VM keeps its key at a new address
+		if old.SSHUser != "" {                          // which would override the new destination's user
 			found.SSHUser = cmp.Or(vm.SSHUser, profiles.UserPart(vm.Destination), old.SSHUser)
 		}
 	}
