@@ -47,16 +47,21 @@ const (
 	stops    outcome = "stops"
 	mayFail  outcome = "may-fail"
 	survives outcome = "survives"
+	// isOff is that of a client which does not run anyway. It has no mark.
+	isOff outcome = "off"
 )
 
 // outcomes begins with the worst.
 var outcomes = []outcome{stops, mayFail, survives}
 
-func outcomeOf(effect topology.Effect) outcome {
-	switch effect {
-	case topology.Stops:
+func (m *labMap) outcomeOf(step topology.Step) outcome {
+	client := m.graph.Item(step.Client)
+	switch {
+	case m.graph.IsOff(step.Client), step.Effect == topology.Stops && client.Kind == topology.Service && client.State == topology.Down:
+		return isOff
+	case step.Effect == topology.Stops:
 		return stops
-	case topology.HasAnother, topology.LosesSite, topology.LosesBackups:
+	case step.Effect == topology.HasAnother, step.Effect == topology.LosesSite, step.Effect == topology.LosesBackups:
 		return survives
 	}
 	return mayFail
@@ -64,7 +69,7 @@ func outcomeOf(effect topology.Effect) outcome {
 
 // Heading names the outcome in a panel and in the legend.
 func (o outcome) Heading() string {
-	return map[outcome]string{stops: "Stops", mayFail: "May fail", survives: "Keeps running"}[o]
+	return map[outcome]string{stops: "Stops", mayFail: "May fail", survives: "Keeps running", isOff: "Not running anyway"}[o]
 }
 
 // Outcomes are those of the legend.
@@ -80,17 +85,15 @@ type selection struct {
 
 // A loss is the sites and other clients that have one outcome.
 type loss struct {
-	Outcome        outcome
-	Sites, Clients shortList[relation]
-}
-
-// Count includes those that the panel leaves out.
-func (l loss) Count() int {
-	return len(l.Sites.First) + l.Sites.More + len(l.Clients.First) + l.Clients.More
+	Outcome outcome
+	// Count includes those that the panel leaves out.
+	Count int
+	// Contents are inside the selected item or one of the clients.
+	Sites, Clients, Contents shortList[relation]
 }
 
 // IsFolded keeps a long list from pushing the facts out of a phone's panel.
-func (l loss) IsFolded() bool { return l.Count() > unfoldedRelations }
+func (l loss) IsFolded() bool { return l.Count > unfoldedRelations }
 
 // A tileMark is visible while the tile with its key is selected. One that is neither needed nor
 // has an outcome keeps the surroundings of such a tile from fading.
@@ -120,29 +123,62 @@ func (m *labMap) relate(t *tile, key string) {
 	}
 	t.Needs = distinct(needs)
 
-	impact, isListed := m.graph.Without(t.ID), map[topology.ID]bool{}
-	for _, guest := range t.Guests {
-		if slices.Contains(impact.Stopped, guest.ID) {
-			m.markOutcome(guest.ID, key, stops)
+	for _, group := range m.clientsByOutcome(t.ID) {
+		l := loss{Outcome: group.outcome, Count: len(group.ids), Sites: m.sitesAmong(group.ids)}
+		var clients, contents []relation
+		for _, id := range group.ids {
+			item := m.graph.Item(id)
+			if group.outcome != isOff && m.tileOf[id] != t {
+				m.markOutcome(id, key, group.outcome)
+			}
+			switch step, isClient := group.steps[id]; {
+			case item.Kind == topology.Site:
+			case isClient:
+				clients = append(clients, m.relation(step, id, step.Server))
+			default:
+				contents = append(contents, relation{Anchor: m.tileOf[id].Anchor, Label: cmp.Or(item.Name, item.Label)})
+			}
 		}
+		l.Clients, l.Contents = shorten(clients, relationsInPanel), shorten(contents, relationsInPanel)
+		t.Losses = append(t.Losses, l)
 	}
-	sites := map[outcome][]topology.ID{stops: impact.Stopped, mayFail: impact.Affected}
-	for _, o := range outcomes {
-		var clients []relation
+}
+
+// An outcomeGroup is the items that have one outcome. Those without a step are inside something that stops.
+type outcomeGroup struct {
+	outcome outcome
+	ids     []topology.ID
+	steps   map[topology.ID]topology.Step
+}
+
+// clientsByOutcome puts each item that a loss reaches into one group, the worst first. What stops is
+// what [tile.Impact] counts.
+func (m *labMap) clientsByOutcome(lost topology.ID) (groups []outcomeGroup) {
+	impact, isListed := m.graph.Without(lost), map[topology.ID]bool{}
+	for _, o := range append(slices.Clone(outcomes), isOff) {
+		group := outcomeGroup{outcome: o, steps: map[topology.ID]topology.Step{}}
+		var ids []topology.ID
 		for _, step := range impact.Steps {
-			if outcomeOf(step.Effect) != o || isListed[step.Client] {
-				continue
-			}
-			isListed[step.Client] = true
-			m.markOutcome(step.Client, key, o)
-			if m.graph.Item(step.Client).Kind != topology.Site {
-				clients = append(clients, m.relation(step, step.Client, step.Server))
+			if _, hasStep := group.steps[step.Client]; !hasStep && m.outcomeOf(step) == o {
+				group.steps[step.Client], ids = step, append(ids, step.Client)
 			}
 		}
-		if l := (loss{o, m.sitesAmong(sites[o]), distinct(clients)}); l.Count() > 0 {
-			t.Losses = append(t.Losses, l)
+		switch o {
+		case stops:
+			ids = show.Only(impact.Stopped, func(id topology.ID) bool { return m.graph.Item(id).Kind != topology.Network })
+		case mayFail:
+			ids = append(ids, show.Only(impact.Affected, func(id topology.ID) bool { return m.graph.Item(id).Kind == topology.Site })...)
+		}
+		for _, id := range ids {
+			if !isListed[id] {
+				isListed[id], group.ids = true, append(group.ids, id)
+			}
+		}
+		if group.ids != nil {
+			groups = append(groups, group)
 		}
 	}
+	return groups
 }
 
 // markOutcome must be called with the worst outcomes first.
@@ -180,8 +216,7 @@ func (m *labMap) relation(step topology.Step, far, near topology.ID) relation {
 	through := show.If(step.Indirect, "through "+m.graph.Item(near).Name)
 	role := show.If(step.Source == topology.Inferred, "possible ") + string(step.Role)
 	effect := show.If(step.Effect != topology.Stops && step.Effect != topology.MayFail, string(step.Effect)) // a heading says those
-	isOff := show.If(step.Effect != "" && m.graph.IsOff(far), "stopped now")
-	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through, effect, isOff)}
+	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through, effect)}
 }
 
 // distinct keeps the first, and so the most direct, relation to each item.

@@ -66,9 +66,9 @@ func TestWhatStopsLooksDifferentFromWhatSurvives(t *testing.T) {
 	b.openReport(scanned(t, fixtures.HomelabOnline()))
 	b.eval(readerHelpers)
 	b.eval(`button("pihole").click()`)
-	b.expect(`[marked("survives"), marked("stops"), marked("may-fail").length].join("|")`, "pve1,pve2,pve3||6")
+	b.expect(`[marked("survives"), marked("stops"), marked("may-fail").length].join("|")`, "pve1,pve2,pve3|pihole-FTL|6")
 	b.expect(`drawn().then(() => uncovered(one(":popover-open .impact p")))`, "true")
-	b.expect(`(button("proxy").click(), [marked("stops").length, marked("partly").length, marked("survives")].join("|"))`, "6|6|")
+	b.expect(`(button("proxy").click(), [marked("stops").length, marked("partly").length, marked("survives")].join("|"))`, "8|6|")
 
 	// The guests of a node stop with it, unless they are off already.
 	b.expect(`(button("pve2").click(), ["media", "minecraft", "syncthing"].map(name => marked("stops").includes(name)))`, "true,false,false")
