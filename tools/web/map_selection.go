@@ -96,7 +96,7 @@ type loss struct {
 func (l loss) IsFolded() bool { return l.Count > unfoldedRelations }
 
 // A tileMark is visible while the tile with its key is selected. One that is neither needed nor
-// has an outcome keeps the surroundings of such a tile from fading.
+// has an outcome keeps the surroundings of such a tile from fading. Of both, only the outcome is drawn.
 type tileMark struct {
 	Key     string
 	Needed  bool

@@ -122,7 +122,7 @@ func TestMapInABrowser(t *testing.T) {
 
 	b.emulate(390, "dark")
 	b.tap(`button("wiki")`)
-	b.await(`selection() == "wiki|traefik,postgres,nas|traefik"`)
+	b.await(`selection() == "wiki|postgres,nas|traefik"`)
 	b.tap(`button("nas")`)
 	b.await(`selection() == "nas||wiki,database"`)
 	b.tap(`document.querySelector(":popover-open .close")`)
@@ -151,7 +151,7 @@ func TestMapInABrowser(t *testing.T) {
 		}
 	}
 	b.expect(`marked(dependent).length`, "197")
-	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|docker")
+	b.expect(`(button("guest197").click(), selection())`, "guest197|local|docker")
 
 	// On the live page, a selection outlasts a scan that removes a guest before it.
 	m := newMonitored(t, 1)
@@ -164,7 +164,7 @@ func TestMapInABrowser(t *testing.T) {
 	m.results <- detailed(next)
 	m.door.Expire("")
 	b.await(`document.dispatchEvent(new Event("visibilitychange")) && !button("windows")`)
-	b.expect(`selection()`, "guest3|traefik,local|traefik")
+	b.expect(`selection()`, "guest3|local|traefik,app3")
 }
 
 // meshed is a model in which each guest needs all earlier ones.

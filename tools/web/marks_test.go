@@ -55,6 +55,7 @@ func (b *tab) compareMarks(r *judge.Report) {
 		}
 		slices.Sort(want)
 		b.expect(fmt.Sprintf(`(select(%q), labelsOf(".stops:not(.partly)").sort().join("|"))`, item.Label), strings.Join(want, "|"))
+		b.expect(`labelsOf(".needed:is(.survives, .may-fail, .stops)")`, "")
 
 		sentence, total := b.eval(`document.querySelector(":popover-open .impact p").textContent`), 0
 		if tally, _, hasAny := strings.Cut(strings.TrimPrefix(sentence, "Without "+item.Label), " would stop."); hasAny {
@@ -67,4 +68,13 @@ func (b *tab) compareMarks(r *judge.Report) {
 			b.t.Errorf("%q is above Stops %s", sentence, got)
 		}
 	}
+}
+
+func TestAProblemDoesNotLookLikeAMark(t *testing.T) {
+	b := newTab(t)
+	b.openReport(labWith(1, 3))
+	const border = `getComputedStyle(button(%q).closest(".tile")).borderTopColor`
+	same := fmt.Sprintf(border+" == "+border, "database", "docker")
+	b.expect(same, "false")
+	b.expect(`(button("traefik").click(), `+same+`)`, "true")
 }
