@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -68,14 +69,28 @@ type Report struct {
 type ContainerState struct {
 	model.Where
 	Name, Runtime, Summary string
+	// Terms are what else `pvelens find` knows it by: its image, ID, addresses and mounts.
+	Terms []string
 }
 
 // ContainerStatesOf lists the containers of one runtime.
 func ContainerStatesOf(a model.RuntimeAnswer) []ContainerState {
 	finished := model.FinishedJobs(a.Containers)
 	return show.Each(a.Containers, func(c model.Container) ContainerState {
-		return ContainerState{a.Place.Where, c.Name, a.Place.Runtime, model.ContainerSummary(c.State, c.Health, finished[c.Name])}
+		return ContainerState{a.Place.Where, c.Name, a.Place.Runtime, model.ContainerSummary(c.State, c.Health, finished[c.Name]), termsOf(c)}
 	})
+}
+
+func termsOf(c model.Container) []string {
+	const shortID = 12
+	terms := []string{c.Image, c.ID[:min(len(c.ID), shortID)]}
+	for _, n := range c.Networks {
+		terms = append(terms, show.Texts(show.Only([]netip.Addr{n.IPv4.Addr(), n.IPv6.Addr()}, netip.Addr.IsValid))...)
+	}
+	for _, m := range c.Mounts {
+		terms = append(terms, show.If(!strings.Contains(m.Source, m.Name), m.Name), show.Join(" at ", m.Source, m.Destination))
+	}
+	return terms
 }
 
 // A Temperature is the reading of a disk or CPU sensor.
@@ -141,6 +156,8 @@ type Address struct {
 	Reserved bool `json:"-"`
 	// Label is Who, with the type and VMID of a guest.
 	Label string `json:"-"`
+	// MACs are those that the nodes have seen with it.
+	MACs []string `json:"-"`
 }
 
 // Spaces makes of a cluster's storages the places that they are: a shared one and what

@@ -223,6 +223,7 @@ func (v *view) sections() {
 	updates := updatesHeading(v.Updates)
 	add("updates", "Updates", updates != "", updates)
 	add("unknown", "Not checked", len(v.NotKnown)+len(v.NotInspected)+len(v.Skipped) > 0, "What this report does not cover")
+	add("index", "Index", len(v.Topology.Items) > 0, "What your browser's search can also find")
 }
 
 // Menu leaves out the sections that continue the one on backups.

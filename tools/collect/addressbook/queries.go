@@ -175,7 +175,7 @@ func (b *Book) owner(v model.AddressView) judge.Address {
 	for _, n := range v.Seen {
 		label = cmp.Or(label, v.Owners[n.MAC])
 	}
-	row := judge.Address{Address: v.Address.String()}
+	row := judge.Address{Address: v.Address.String(), MACs: show.Each(v.Seen, func(n model.NeighbourSeen) string { return n.MAC })}
 	if machine, ok := b.machines[label]; ok {
 		row.Kind = machine.kind
 		row.Who, row.Label = machine.name, machine.name
