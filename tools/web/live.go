@@ -122,13 +122,17 @@ type reportView struct {
 	View *view
 }
 
-// parts returns the live page without waiting for a scan, and starts one if that is due.
-func (l *lookout) parts(v timeline.View) ([]part, error) {
+// parts returns the live page without waiting for a scan, and starts one if that is due. An open page gets no
+// placeholder for the first scan, so that it keeps what it has from before the server's restart.
+func (l *lookout) parts(v timeline.View, isOpen bool) ([]part, error) {
 	scan := l.peek(l.maxAge(v))
 	key := monitorKey{scan, &v.Sites[0], show.Either(v.Live(), 0, v.Now.Unix()/60)}
 	monitor, err := l.monitorPart.get([]string{"monitor", "watched"}, key, func() (any, error) { return newMonitorView(l.profile, v, scan, time.Local), nil })
 	if err != nil {
 		return nil, err
+	}
+	if isOpen && scan.Report == nil && scan.Failure == "" {
+		return []part{monitor["monitor"], monitor["watched"]}, nil
 	}
 	report, err := l.reportPart.get([]string{"menu", "report", "inventory"}, scan, func() (any, error) {
 		if scan.Report == nil {
@@ -142,7 +146,7 @@ func (l *lookout) parts(v timeline.View) ([]part, error) {
 
 // livePage shows the monitor's stored state.
 func livePage(w http.ResponseWriter, r *http.Request, cache *lookout, v timeline.View) {
-	parts, err := cache.parts(v)
+	parts, err := cache.parts(v, false)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -164,7 +168,7 @@ func (d *Door) update(w http.ResponseWriter, r *http.Request, cache *lookout) {
 		w.WriteHeader(http.StatusResetContent)
 		return
 	}
-	parts, err := cache.parts(v)
+	parts, err := cache.parts(v, true)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return

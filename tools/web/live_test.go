@@ -194,6 +194,25 @@ func TestLivePageNeedsNoScan(t *testing.T) {
 		`"sites_outages":2,"sites_last_outage_at":"2026-11-29T18:55:00Z"`)
 }
 
+func TestAnOpenPageOutlastsARestart(t *testing.T) {
+	m := withNight(t, 3, "")
+	m.finishScan(t, home("immich"), "1 problem needs attention today.")
+	query := versions(m.expect("/", "the newest backup is 2 days old"))
+	m.stop()
+	m.serve()
+	m.sites[0].ResponseS = new(.77)
+	m.clock.Add(60)
+	m.record()
+	update := m.expect("/update"+query, "770 ms")
+	for _, part := range []string{"menu", "report", "inventory"} {
+		if strings.Contains(update, `id="`+part+`"`) {
+			t.Errorf("%s is replaced before the first scan has ended", part)
+		}
+	}
+	m.finishScan(t, nil, "no node answers")
+	m.expect("/update"+query, "The latest scan failed.")
+}
+
 func TestUpdatesHoldOnlyWhatChanged(t *testing.T) {
 	m := withNight(t, 3, "")
 	m.finishScan(t, home("immich"), "1 problem needs attention today.")
