@@ -80,7 +80,7 @@ func (t *tile) Description() *panelText {
 	if t.describer == nil {
 		return nil
 	}
-	d, at := t.describer.Of(t.ID), t.describer.at
+	d := t.describer.Of(t.ID)
 	if t.member.Ports != "" {
 		d.Ports = []string{t.member.Ports}
 	}
@@ -89,7 +89,19 @@ func (t *tile) Description() *panelText {
 		fields = append(fields, description.Field{Label: "Service", Lines: []string{t.member.Name + " of stack " + t.parent.Name}})
 	}
 	for i, field := range fields {
-		fields[i].Lines = show.Each(field.Lines, func(line string) string { return show.Terminal{Zone: at.Location()}.LocalOn(at, line) })
+		fields[i].Lines = show.Each(field.Lines, t.describer.inLocalTime)
 	}
 	return &panelText{d.Headline(), fields}
+}
+
+// Differences say where a stack is not as its files have it.
+func (t *tile) Differences() []string {
+	if t.Stack == nil || t.describer == nil {
+		return nil
+	}
+	return show.Each(show.Texts(t.Stack.Differences), t.describer.inLocalTime)
+}
+
+func (d *describer) inLocalTime(text string) string {
+	return show.Terminal{Zone: d.at.Location()}.LocalOn(d.at, text)
 }

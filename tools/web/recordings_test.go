@@ -225,3 +225,15 @@ func TestFactsAreWhereTheReaderLooks(t *testing.T) {
 	}
 	wantAll(t, told(outage.panel("pbs")), "Address 192.168.1.9")
 }
+
+func TestAStackThatDiffersIsMarkedWhereverItIs(t *testing.T) {
+	t.Parallel()
+	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
+	for section, stack := range map[string]string{"services": "monitoring", "stacks": "monitoring CT 109 (grafana) running 2/2"} {
+		text := told(c.section(section))
+		if !strings.Contains(text, stack+" differs from file") || strings.Count(text, "differs from file") != 1 {
+			t.Errorf("%s does not mark only monitoring: %s", section, text)
+		}
+	}
+	wantAll(t, told(c.panel("stack monitoring in CT 109 (grafana)")), "Differs grafana has the tag 12.2.0, but its file says 12.3.0")
+}
