@@ -58,7 +58,7 @@ func sightingsOf(page string, item topology.Item, machine string) (all []sightin
 	look("the map", page, `id="`+anchor+`" class="[^"]*" data-tone="(?P<tone>\w*)".*?`+button+`(?: <em class="flag" data-tone="\w*">(?P<word>[^<]*))?`)
 	look("the map's flag", in("services"), button+` <em class="flag[^"]*" data-tone="(?P<tone>\w*)"`)
 	look("the header", between(page, "<header>", "</header>"), `data-tone="(?P<tone>\w*)" popovertarget="`+anchor+`p">[^<]*<b>(?P<word>[^<]*)`)
-	look("its panel", between(page, `id="`+anchor+`p"`, "</dl>"), `(?:<dt>Advice</dt><dd><a class="(?P<tone>\w*)".*)?$`)
+	look("its panel", between(page, `id="`+anchor+`p"`, "\n</div>"), `(?s)(?:<div class="fix"><b class="(?P<tone>\w*)".*)?$`)
 	look("guests", in("guests"), button+badge+`.*?<td class="status">(?P<word>[^<]*)`)
 	look("stacks", in("stacks"), button+`(?: <small>\w*</small>)?</td><td>[^<]*</td><td[^>]*>(?P<word>\w+) [\d/]*`+badge)
 	named := `(?:<a class="(?P<tone>\w*)"[^>]*>)?`

@@ -25,7 +25,7 @@ func TestMapSaysWhatRunsWhere(t *testing.T) {
 	for guests, wants := range map[int][]string{
 		3: {
 			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down ✕",
-			"Stops 2 wiki.example.com wiki database, observed", "Backup fresh Advice What to do today Needs nas disks, configured", "nas disks, configured, through database", topology.Caveat,
+			"Stops 2 wiki.example.com wiki database, observed", "Backup fresh What to do today Back it up. Check the free space. Run as root on pve1: vzdump 101 Needs nas disks, configured", "nas disks, configured, through database", topology.Caveat,
 		},
 		200: {"database 1 CT 101", "All services postgres down", "wiki-app guest 100 (docker) running 1/1", "167 more, marked on the map"},
 	} {

@@ -84,3 +84,14 @@ func TestWhatStopsLooksDifferentFromWhatSurvives(t *testing.T) {
 		word.setStart(text, text.data.indexOf("needed")), word.setEnd(text, text.data.indexOf("needed") + 6);
 		return word.getClientRects().length == 1})`, "true")
 }
+
+func TestAPanelHasItsAdvice(t *testing.T) {
+	b := newTab(t)
+	b.resize(screen{390, 664, "light"})
+	b.openReport(scanned(t, fixtures.HomelabOnline()))
+	b.eval(readerHelpers)
+	b.tap(`button("paperless")`)
+	b.await(`one(":popover-open .fix p")`)
+	b.expect(`(advice => (advice.scrollIntoView({block: "nearest"}), [uncovered(advice), one("#problems").textContent.includes(advice.textContent)]))(one(":popover-open .fix p"))`, "true,true")
+	b.expect(`one(".panel a[href^='#need']")`, "null")
+}
