@@ -31,7 +31,8 @@ func (b *tab) checkWidths(name string, r *judge.Report) {
 	for _, width := range widths {
 		b.emulate(width, "light")
 		for fault, expression := range map[string]string{
-			"breaks": brokenNumbers,
+			"breaks":  brokenNumbers,
+			"scrolls": `(document.documentElement.scrollWidth > innerWidth ? "sideways" : "")`,
 		} {
 			if got := b.eval(`"got " + ` + expression); got != "got " {
 				b.t.Errorf("%s, %d wide, %s: %.200s", name, width, fault, got)
