@@ -88,12 +88,12 @@ type loss struct {
 	Outcome outcome
 	// Count includes those that the panel leaves out.
 	Count int
+	// IsFolded keeps a long list from pushing the facts out of a phone's panel. The less important lists
+	// after it are folded too.
+	IsFolded bool
 	// Contents are inside the selected item or one of the clients.
 	Sites, Clients, Contents shortList[relation]
 }
-
-// IsFolded keeps a long list from pushing the facts out of a phone's panel.
-func (l loss) IsFolded() bool { return l.Count > unfoldedRelations }
 
 // A tileMark is visible while the tile with its key is selected. One that is neither needed nor
 // has an outcome keeps the surroundings of such a tile from fading. Of both, only the outcome is drawn.
@@ -123,8 +123,10 @@ func (m *labMap) relate(t *tile, key string) {
 	}
 	t.Needs = distinct(needs)
 
+	isFolded := false
 	for _, group := range m.clientsByOutcome(t.ID) {
-		l := loss{Outcome: group.outcome, Count: len(group.ids), Sites: m.sitesAmong(group.ids)}
+		isFolded = isFolded || len(group.ids) > unfoldedRelations
+		l := loss{Outcome: group.outcome, Count: len(group.ids), IsFolded: isFolded, Sites: m.sitesAmong(group.ids)}
 		var clients, contents []relation
 		for _, id := range group.ids {
 			item := m.graph.Item(id)

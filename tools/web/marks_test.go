@@ -78,3 +78,15 @@ func TestAProblemDoesNotLookLikeAMark(t *testing.T) {
 	b.expect(same, "false")
 	b.expect(`(button("traefik").click(), `+same+`)`, "true")
 }
+
+func TestWhatStopsIsFoldedOnlyWithoutRoom(t *testing.T) {
+	b := newTab(t)
+	b.openReport(scanned(t, scenarios.Cluster(t, "usual-homelab")))
+	b.eval(markHelpers)
+	b.eval(`select("VM 110 (docker)")`)
+	const shown = `[...document.querySelectorAll(":popover-open details")].filter(d => d.lastChild.checkVisibility()).map(d => d.className)`
+	b.emulate(1280, "light")
+	b.expect(shown, "stops")
+	b.emulate(390, "light")
+	b.expect(shown, "")
+}
