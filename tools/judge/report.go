@@ -50,6 +50,9 @@ type Report struct {
 	// Addresses holds the main IP address of each node and guest, by subject.
 	Addresses map[string]string `json:"-"`
 
+	// LowOnMemory has the colours that `pvelens guests` gives to memory, by subject.
+	LowOnMemory map[string]show.Colour `json:"-"`
+
 	Disks          []StorageComponent    `json:"disks"`
 	StorageServers []model.StorageServer `json:"storage_servers"`
 	model.StorageFiles

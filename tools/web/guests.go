@@ -17,13 +17,17 @@ type guestRow struct {
 	standing
 	Address string
 	Tile    *tile
+	// MemoryTone is set if it is low on memory.
+	MemoryTone tone
 }
+
+var tonesOfColours = map[show.Colour]tone{show.Red: red, show.Yellow: amber}
 
 // guestRowsOf lists the guests by ID, the stopped ones last.
 func guestRowsOf(v *view) []guestRow {
 	rows := show.Each(show.Only(v.Guests, func(g model.Guest) bool { return !g.Template }), func(g model.Guest) guestRow {
 		id := topology.ID(g.Subject())
-		row := guestRow{g, v.Map.standings[id], v.Addresses[g.Subject()], v.Map.tileOf[id]}
+		row := guestRow{g, v.Map.standings[id], v.Addresses[g.Subject()], v.Map.tileOf[id], tonesOfColours[v.LowOnMemory[g.Subject()]]}
 		if d := v.Map.details[id]; d != nil {
 			row.GuestUse, row.Address = d.GuestUse, cmp.Or(description.AddressText(d.Addresses, d.AddressAgeS), row.Tile.Address)
 		}

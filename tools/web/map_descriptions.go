@@ -67,6 +67,8 @@ func (m *labMap) addStacks(stacks []judge.ReportStack) {
 			}
 		}
 	}
+	putFirst(m.Stacks, func(row stackRow) bool { return !row.IsRemoved() })
+	putFirst(m.Stacks, stackRow.IsAmiss)
 }
 
 type panelText struct {

@@ -237,3 +237,14 @@ func TestAStackThatDiffersIsMarkedWhereverItIs(t *testing.T) {
 	}
 	wantAll(t, told(c.panel("stack monitoring in CT 109 (grafana)")), "Differs grafana has the tag 12.2.0, but its file says 12.3.0")
 }
+
+func TestTablesPutTroubleWhereTheCommandsDo(t *testing.T) {
+	t.Parallel()
+	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
+	if text := told(c.section("guests")); strings.Count(text, "!") != 1 || !strings.Contains(text, "! 1.9 of 2 GiB") {
+		t.Errorf("not only paperless is low on memory: %s", text)
+	}
+	rows := strings.Split(c.section("stacks"), "<tr")[2:]
+	wantAll(t, told(rows[0]), "paperless", "partial")
+	wantAll(t, told(rows[len(rows)-1]), "freshrss", "removed")
+}

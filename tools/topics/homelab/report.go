@@ -76,6 +76,10 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addStacks(s, l.Places, r)
+		r.LowOnMemory = map[string]show.Colour{}
+		for _, g := range show.Only(l.Guests, func(g model.Guest) bool { return g.Type == "lxc" }) { // the figure of a VM includes its cache
+			r.LowOnMemory[g.Subject()] = toolkit.ColourOfUsage(toolkit.JudgeOf(s), "GUEST_MEM_HIGH", g.Subject(), model.Ratio(g.MemoryUsedBytes, g.MemoryTotalBytes))
+		}
 		addNetwork(s, l, r)
 		hosts := endpoints.WithServiceDetails(s.ForCheck(), l.Inv, l.Hosts) // as a check reads, so that a limit leaves the report complete
 		addServices(s, l, hosts, r)
