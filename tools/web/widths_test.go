@@ -31,6 +31,7 @@ func (b *tab) checkWidths(name string, r *judge.Report) {
 	for _, width := range widths {
 		b.emulate(width, "light")
 		for fault, expression := range map[string]string{
+			"clips":   `[...document.querySelectorAll(".grid li")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.textContent)`,
 			"breaks":  brokenNumbers,
 			"scrolls": `(document.documentElement.scrollWidth > innerWidth ? "sideways" : "")`,
 		} {
