@@ -248,3 +248,12 @@ func TestMapShowsFreeSpaceGuessesAndStrandedGuests(t *testing.T) {
 		}
 	}
 }
+
+func TestAContainerWithItsOwnAddressShowsItOnce(t *testing.T) {
+	r := home("unifi")
+	r.Topology.Items = []topology.Item{
+		{ID: "guest/101", Kind: topology.LXC, Address: "10.0.0.2"},
+		{ID: "app", Parent: "guest/101", Kind: topology.Service, Name: "app", State: topology.Up, Address: "10.0.0.60", Link: "http://10.0.0.60:8080"},
+	}
+	wantAll(t, told(written(t, r)), " app 10.0.0.60 :8080 ✕")
+}

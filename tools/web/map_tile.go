@@ -59,7 +59,7 @@ func (t *tile) ShortName() string { return cmp.Or(t.member.Name, t.Name, t.Label
 
 type tileLink struct {
 	URL string
-	// Port stands for a URL with the machine's own address.
+	// Port stands for a URL with the tile's own address, or if it has none, with its machine's.
 	Port string
 	// Fault is set for a site that fails, unless the tile's own state says so.
 	Fault *fault
@@ -89,7 +89,7 @@ func (t *tile) addLink(address string, faults map[string]*fault) {
 	if err != nil || defaultPorts[u.Scheme] == "" || slices.ContainsFunc(t.Links, func(other tileLink) bool { return other.URL == address }) {
 		return
 	}
-	link := tileLink{URL: address, Port: show.If(u.Hostname() == t.machine().Address, cmp.Or(u.Port(), defaultPorts[u.Scheme]))}
+	link := tileLink{URL: address, Port: show.If(u.Hostname() == cmp.Or(t.Address, t.machine().Address), cmp.Or(u.Port(), defaultPorts[u.Scheme]))}
 	if faults[address] != nil && t.State != topology.Down {
 		link.Fault = faults[address]
 		t.Links = slices.Insert(t.Links, 0, link)
