@@ -237,7 +237,8 @@ func checkFigures(t *testing.T, env *session.Env, r *judge.Report, page string) 
 		t.Error("the sensors are above the guests")
 	}
 	overview := decoded[show.Answer](t, env, harness.Tool("overview"), `{}`).InShort
-	wantAll(t, overview, strings.Split(told(between(page, "<small>Map</small>", "</h2>")), ", ")...)
+	drawn := regexp.MustCompile(` \(and \d+ removed\)`).ReplaceAllString(told(between(page, "<small>Map</small>", "</h2>")), "")
+	wantAll(t, overview, strings.Split(drawn, ", ")...)
 	if sites := decoded[show.Page](t, env, harness.Tool("list_sites"), `{}`).Total; sites > 0 {
 		wantAll(t, overview, " "+show.Many(sites, "site")+".")
 	}

@@ -172,7 +172,7 @@ func (m *labMap) shareWidth() {
 	}
 }
 
-// heading counts what the map shows.
+// heading counts what the map shows, and the removed stacks that only their table has.
 func (m *labMap) heading() string {
 	var parts []string
 	count := func(n int, what string) {
@@ -184,6 +184,9 @@ func (m *labMap) heading() string {
 	count(m.counts[topology.DockerHost], "Docker host")
 	count(m.guests(), "guest")
 	count(m.counts[topology.Stack], "stack")
+	if removed := len(show.Only(m.Stacks, stackRow.IsRemoved)); removed > 0 && m.counts[topology.Stack] > 0 {
+		parts[len(parts)-1] += fmt.Sprintf(" (and %d removed)", removed)
+	}
 	count(m.counts[topology.Service], "service")
 	return cmp.Or(strings.Join(parts, ", "), "Machines and services")
 }

@@ -248,3 +248,10 @@ func TestTablesPutTroubleWhereTheCommandsDo(t *testing.T) {
 	wantAll(t, told(rows[0]), "paperless", "partial")
 	wantAll(t, told(rows[len(rows)-1]), "freshrss", "removed")
 }
+
+func TestTheMapCountsStacksAsTheirTableDoes(t *testing.T) {
+	t.Parallel()
+	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
+	wantAll(t, told(between(c.section("services"), "<h2>", "</h2>")), "6 stacks (and 1 removed)")
+	wantAll(t, told(between(c.section("stacks"), "<h2>", "</h2>")), "7 stacks:", "1 removed")
+}
