@@ -25,7 +25,7 @@ func TestMapSaysWhatRunsWhere(t *testing.T) {
 	for guests, wants := range map[int][]string{
 		3: {
 			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down ✕",
-			"Stops 2 wiki.example.com wiki database, observed", "Backup fresh Advice What to do today Needs nas disks, configured", "nas disks, configured, through database", topology.Caveat,
+			"Stops 2 wiki.example.com wiki database, observed", "Backup fresh What to do today Back it up. Check the free space. Run as root on pve1: vzdump 101 Needs nas disks, configured", "nas disks, configured, through database", topology.Caveat,
 		},
 		200: {"database 1 CT 101", "All services postgres down", "wiki-app guest 100 (docker) running 1/1", "167 more, marked on the map"},
 	} {
@@ -122,7 +122,7 @@ func TestMapInABrowser(t *testing.T) {
 
 	b.emulate(390, "dark")
 	b.tap(`button("wiki")`)
-	b.await(`selection() == "wiki|traefik,postgres,nas|traefik"`)
+	b.await(`selection() == "wiki|postgres,nas|traefik"`)
 	b.tap(`button("nas")`)
 	b.await(`selection() == "nas||wiki,database"`)
 	b.tap(`document.querySelector(":popover-open .close")`)
@@ -151,7 +151,7 @@ func TestMapInABrowser(t *testing.T) {
 		}
 	}
 	b.expect(`marked(dependent).length`, "197")
-	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|docker")
+	b.expect(`(button("guest197").click(), selection())`, "guest197|local|docker")
 
 	// On the live page, a selection outlasts a scan that removes a guest before it.
 	m := newMonitored(t, 1)
@@ -164,7 +164,7 @@ func TestMapInABrowser(t *testing.T) {
 	m.results <- detailed(next)
 	m.door.Expire("")
 	b.await(`document.dispatchEvent(new Event("visibilitychange")) && !button("windows")`)
-	b.expect(`selection()`, "guest3|traefik,local|traefik")
+	b.expect(`selection()`, "guest3|local|traefik,app3")
 }
 
 // meshed is a model in which each guest needs all earlier ones.
@@ -247,4 +247,13 @@ func TestMapShowsFreeSpaceGuessesAndStrandedGuests(t *testing.T) {
 			t.Errorf("no %q in %s", want, text)
 		}
 	}
+}
+
+func TestAContainerWithItsOwnAddressShowsItOnce(t *testing.T) {
+	r := home("unifi")
+	r.Topology.Items = []topology.Item{
+		{ID: "guest/101", Kind: topology.LXC, Address: "10.0.0.2"},
+		{ID: "app", Parent: "guest/101", Kind: topology.Service, Name: "app", State: topology.Up, Address: "10.0.0.60", Link: "http://10.0.0.60:8080"},
+	}
+	wantAll(t, told(written(t, r)), " app 10.0.0.60 :8080 ✕")
 }

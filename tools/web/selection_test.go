@@ -66,9 +66,9 @@ func TestWhatStopsLooksDifferentFromWhatSurvives(t *testing.T) {
 	b.openReport(scanned(t, fixtures.HomelabOnline()))
 	b.eval(readerHelpers)
 	b.eval(`button("pihole").click()`)
-	b.expect(`[marked("survives"), marked("stops"), marked("may-fail").length].join("|")`, "pve1,pve2,pve3||6")
+	b.expect(`[marked("survives"), marked("stops"), marked("may-fail").length].join("|")`, "pve1,pve2,pve3|pihole-FTL|6")
 	b.expect(`drawn().then(() => uncovered(one(":popover-open .impact p")))`, "true")
-	b.expect(`(button("proxy").click(), [marked("stops").length, marked("partly").length, marked("survives")].join("|"))`, "6|6|")
+	b.expect(`(button("proxy").click(), [marked("stops").length, marked("partly").length, marked("survives")].join("|"))`, "8|6|")
 
 	// The guests of a node stop with it, unless they are off already.
 	b.expect(`(button("pve2").click(), ["media", "minecraft", "syncthing"].map(name => marked("stops").includes(name)))`, "true,false,false")
@@ -83,4 +83,15 @@ func TestWhatStopsLooksDifferentFromWhatSurvives(t *testing.T) {
 		const word = new Range(), text = cell.firstChild;
 		word.setStart(text, text.data.indexOf("needed")), word.setEnd(text, text.data.indexOf("needed") + 6);
 		return word.getClientRects().length == 1})`, "true")
+}
+
+func TestAPanelHasItsAdvice(t *testing.T) {
+	b := newTab(t)
+	b.resize(screen{390, 664, "light"})
+	b.openReport(scanned(t, fixtures.HomelabOnline()))
+	b.eval(readerHelpers)
+	b.tap(`button("paperless")`)
+	b.await(`one(":popover-open .fix p")`)
+	b.expect(`(advice => (advice.scrollIntoView({block: "nearest"}), [uncovered(advice), one("#problems").textContent.includes(advice.textContent)]))(one(":popover-open .fix p"))`, "true,true")
+	b.expect(`one(".panel a[href^='#need']")`, "null")
 }
