@@ -54,7 +54,7 @@ func (w *repeatedWord) Set(s string) error {
 }
 
 // choiceSynonyms holds other words for the values of flags. Docker and Proxmox VE differ in the first two.
-var choiceSynonyms = map[string]string{"stopped": "exited", "exited": "stopped", "mem": "memory", "ram": "memory", "io": "wait", "degraded": "partial", "id": "vmid"}
+var choiceSynonyms = map[string]string{"stopped": "exited", "exited": "stopped", "mem": "memory", "ram": "memory", "io": "wait", "net": "network", "degraded": "partial", "id": "vmid"}
 
 // choiceFor returns the value of an argument that a text means, or else the text.
 func choiceFor(p toolkit.Param, text string) string {

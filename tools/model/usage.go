@@ -41,6 +41,7 @@ type Metric struct {
 	name, label string
 	unit        UsageUnit
 	source      string
+	plus        string // a data source that is added to it
 	limit       string // the data source that holds its maximum
 	percent     bool   // the source is in percent
 }
@@ -68,6 +69,8 @@ var (
 
 	cpuMetric         = Metric{name: "cpu", label: "CPU", unit: unitRatio, source: "cpu"}
 	guestMemoryMetric = Metric{name: "memory", label: "memory", unit: unitBytes, source: "mem", limit: "maxmem"}
+	diskRateMetric    = Metric{name: "disk_traffic", label: "disk traffic", unit: unitRate, source: "diskread", plus: "diskwrite"}
+	networkRateMetric = Metric{name: "net_traffic", label: "net traffic", unit: unitRate, source: "netin", plus: "netout"}
 	networkMetrics    = []Metric{
 		{name: "net_in", label: "net in", unit: unitRate, source: "netin"},
 		{name: "net_out", label: "net out", unit: unitRate, source: "netout"},
@@ -119,6 +122,9 @@ func UsageOf(subject string, history parse.RRDHistory, metrics []Metric, period 
 
 func (m Metric) usage(history parse.RRDHistory, period Period) *MetricUsage {
 	series := SeriesOf(history, m.source, period)
+	if m.plus != "" {
+		series = series.combine(SeriesOf(history, m.plus, period), func(a, b float64) float64 { return a + b })
+	}
 	if m.source == "disk" || m.source == "arcsize" {
 		// Proxmox records 0 for a VM's disk, a stopped container's, and a node without ZFS.
 		series = slices.DeleteFunc(series, func(s Sample) bool { return s.Peak == 0 })
@@ -201,6 +207,9 @@ type GuestLoad struct {
 	CPUCount float64      `json:"cpu_count,omitempty"`
 	Memory   *MetricUsage `json:"memory,omitempty"`
 	Wait     *MetricUsage `json:"wait,omitempty"`
+	// Disk and Network add up both directions.
+	Disk    *MetricUsage `json:"disk,omitempty"`
+	Network *MetricUsage `json:"network,omitempty"`
 }
 
 // LoadOf summarises a guest's history for comparison with other guests.
@@ -209,6 +218,8 @@ func LoadOf(history parse.RRDHistory, period Period) GuestLoad {
 		CPU:      cpuMetric.usage(history, period),
 		CPUCount: Round(SeriesOf(history, "maxcpu", period).Average()),
 		Memory:   guestMemoryMetric.usage(history, period),
+		Disk:     diskRateMetric.usage(history, period),
+		Network:  networkRateMetric.usage(history, period),
 	}
 	highest := pressureMetrics[0]
 	highestAverage := 0.0

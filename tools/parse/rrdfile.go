@@ -11,6 +11,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -20,6 +21,21 @@ type RRDFile struct {
 	Sources    []string // column names, such as cpu or used
 	LastUpdate int64    // Unix seconds
 	Archives   []RRDArchive
+
+	lastValues []string // of each source, as they were given at LastUpdate
+}
+
+// LastCount returns the value of a counter at LastUpdate, or nil if that is unknown.
+func (f *RRDFile) LastCount(source string) *int64 {
+	i := slices.Index(f.Sources, source)
+	if i < 0 || i >= len(f.lastValues) {
+		return nil
+	}
+	count, err := strconv.ParseInt(f.lastValues[i], 10, 64)
+	if err != nil || count < 0 {
+		return nil
+	}
+	return &count
 }
 
 // A Consolidation says how the samples of an interval were reduced to one row.
@@ -121,6 +137,7 @@ func readRRDFile(data []byte, prefix bool) (*RRDFile, error) {
 	file := &RRDFile{LastUpdate: int64(number(live))}
 	for i := range sources {
 		file.Sources = append(file.Sources, name(rrdStaticHeader+i*rrdDefinition))
+		file.lastValues = append(file.lastValues, name(live+rrdLiveHeader+i*rrdSourceState))
 	}
 	for i := range archives {
 		definition := definitions + i*rrdDefinition

@@ -27,11 +27,11 @@ type guestsIn struct {
 	toolkit.Common
 	Text string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
 	Node string `json:"node,omitempty" help:"only on this node"`
-	By   string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait" default:"node"`
+	By   string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait,disk,network" default:"node"`
 	toolkit.PagedForPeople
 }
 
-// guestListIn has more orders than top, which ranks only by load.
+// guestListIn has other orders than top, which ranks only by load.
 type guestListIn struct {
 	toolkit.Common
 	Text  string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
@@ -87,6 +87,8 @@ type GuestInUse struct {
 	AddressAgeS *int64 `json:"address_age_s,omitempty"`
 	// StateAgeS is set if the guest's node could not be asked, so that State is pvestatd's last sample.
 	StateAgeS *int64 `json:"state_age_s,omitempty"`
+	// GuestRates are set by top.
+	model.GuestRates
 
 	// These are for the further columns.
 	guest                              model.Guest
@@ -113,13 +115,11 @@ var GuestsTool = toolkit.Define("guests", "List guests with their state, usage a
 
 // TopTool is the same list, the busiest first: why is a node slow?
 var TopTool = toolkit.Define("top", "Show the busiest guests",
-	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier. "+
+	"Lists running guests by CPU usage, memory usage, wait time, or disk or network traffic. Use it to find out why a node is slow, or with --since who was busy earlier. "+
 		"Given a guest or Docker host, it shows the CPU, memory and limits of each container and service there.",
 	toolkit.Policy[topIn, *Guests]{ForPeople: true},
 	func(s *session.Session, in topIn) (*Guests, error) {
-		if in.By == "node" {
-			in.By = "cpu"
-		}
+		in.By = cmp.Or(map[string]string{"node": "cpu", "disk": byDiskRate, "network": byNetworkRate}[in.By], in.By)
 		if in.Since != "" || in.Until != "" {
 			out, period, err := topSince(s, in.guestsIn, in.Since, in.Until)
 			if err != nil {
@@ -134,7 +134,8 @@ var TopTool = toolkit.Define("top", "Show the busiest guests",
 		if err != nil {
 			return topOfDockerHost(s, in.guestsIn, err)
 		}
-		out.busiest, out.Hint = true, ""
+		out.busiest, out.by, out.Hint = true, in.By, ""
+		out.addRates(s, in.By)
 		out.Sentence = cmp.Or(busiestNow(out.Items, in.By, in.comparison(s)), out.Sentence)
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != model.Running })
 		out.lookInside(s, in.guestsIn)
@@ -166,10 +167,20 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 	if len(ranked) == 0 {
 		return ""
 	}
-	if slices.ContainsFunc(ranked, func(g GuestInUse) bool { return g.amount(by) < 0 }) {
+	isUnmeasured := func(g GuestInUse) bool { return g.amount(by) < 0 }
+	switch isRate := by == byDiskRate || by == byNetworkRate; {
+	case isRate && !isUnmeasured(ranked[0]): // containers on ZFS never have a disk rate
+		compared.isPartial = compared.isPartial || slices.ContainsFunc(ranked, isUnmeasured)
+		if ranked[0].amount(by) == 0 {
+			return "No " + by + " was measured."
+		}
+	case slices.ContainsFunc(ranked, isUnmeasured):
 		return "The busiest guest is not known, because some guests have no usage data."
 	}
-	most := map[string]string{"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory"}
+	most := map[string]string{
+		"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory",
+		byDiskRate: "has the most disk traffic", byNetworkRate: "has the most network traffic",
+	}
 	return compared.sentence(ranked[0], most[by])
 }
 
@@ -354,6 +365,10 @@ func (g GuestInUse) amount(by string) float64 {
 		return *g.Waits
 	case by == "disk":
 		return model.ValueOr(model.Ratio(g.guest.DiskUsedBytes, g.guest.DiskTotalBytes), -1)
+	case by == byDiskRate:
+		return float64(model.ValueOr(g.DiskRate(), -1))
+	case by == byNetworkRate:
+		return float64(model.ValueOr(g.NetworkRate(), -1))
 	case by == "uptime":
 		return float64(model.ValueOr(g.guest.UptimeS, -1))
 	}

@@ -23,17 +23,23 @@ func (l *Guests) Tables() []show.Table {
 	}
 	rows := l.Items
 	ranking := column.Table(l.Sentence, rows, column.List[GuestInUse]{
-		{Name: "guest", Value: GuestInUse.label}, {Name: "node"}, {Name: "state"},
+		{Name: "guest", Value: GuestInUse.label}, {Name: "node"},
 		{Name: "memory", Right: true, Value: GuestInUse.memoryCell}, {Name: "cpu_ratio", Header: "cpu"},
 		{Name: "cpu_count", Header: "cores"}, {Name: "waits_ratio", Header: "wait"},
+		{Name: "disk", Right: true, Value: func(g GuestInUse) string { return rateCell(g.DiskRate()) }},
+		{Name: "net", Right: true, Value: func(g GuestInUse) string { return rateCell(g.NetworkRate()) }},
 	}).Noted(cut)
-	ranking.KeyColumns = []string{"guest", "state", "memory", "cpu"}
+	ranking.KeyColumns = []string{"guest", "memory", "cpu", "disk", "net"}
+	ranking.PreferredColumns = []string{"wait", "node", "cores"}
+	if l.by == "wait" {
+		ranking.KeyColumns = append(ranking.KeyColumns, "wait")
+	}
 	ranking.Colours = show.Each(rows, func(g GuestInUse) map[string]show.Colour { return map[string]show.Colour{"memory": g.memoryColour} })
 	if l.Inside != nil {
 		return append([]show.Table{ranking}, l.Inside.Screen()...)
 	}
 	if len(rows) > 1 {
-		ranking = ranking.Noted("CPU is the share of the guest's own cores. WAIT is the share of the time in which it waited for the CPU, a disk or memory.")
+		ranking = ranking.Noted("CPU is the share of the guest's own cores. WAIT is the share of the time in which it waited for the CPU, a disk or memory.", rateNote(rows))
 	}
 	return []show.Table{ranking}
 }

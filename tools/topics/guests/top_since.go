@@ -69,7 +69,10 @@ func topSince(s *session.Session, in guestsIn, since, until string) (*Guests, *B
 	case len(out.Items) == 0:
 		out.Sentence = "No " + in.By + " figures were recorded in this period."
 	default:
-		most := map[string]string{"cpu": "used the most CPU", "memory": "used the most memory", "wait": "waited longest for CPU, I/O or memory"}
+		most := map[string]string{
+			"cpu": "used the most CPU", "memory": "used the most memory", "wait": "waited longest for CPU, I/O or memory",
+			byDiskRate: "had the most disk traffic", byNetworkRate: "had the most network traffic",
+		}
 		out.Sentence = compared.sentence(out.Items[0], most[in.By])
 	}
 	return out, busy, nil
@@ -103,8 +106,8 @@ func busyGuest(g *inventory.Place, load *model.GuestLoad, by string) (BusyGuest,
 	if load == nil {
 		return BusyGuest{}, false
 	}
-	ranked := map[string]*model.MetricUsage{"cpu": load.CPU, "memory": load.Memory, "wait": load.Wait}[by]
-	if ranked == nil {
+	ranked := map[string]*model.MetricUsage{"cpu": load.CPU, "memory": load.Memory, "wait": load.Wait, byDiskRate: load.Disk, byNetworkRate: load.Network}[by]
+	if ranked == nil || by == byDiskRate && ranked.Peak == 0 && model.HidesDiskTraffic(g.Config) {
 		return BusyGuest{}, false
 	}
 	averages := GuestInUse{Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status, Addresses: []string{}}
@@ -121,7 +124,10 @@ func busyGuest(g *inventory.Place, load *model.GuestLoad, by string) (BusyGuest,
 		averages.Waits = &load.Wait.Average
 	}
 	// A guest that ran for one busy minute consumed less than one that worked all night.
-	consumed := averages.amount(by) * ranked.CoverageRatio
+	consumed := ranked.Average * ranked.CoverageRatio
+	if by == "cpu" {
+		consumed = averages.amount(by) * ranked.CoverageRatio
+	}
 	return BusyGuest{VMID: g.VMID, Type: g.Type, Name: g.Name, MetricUsage: *ranked, subject: g.Subject(), averages: averages, consumed: consumed}, true
 }
 
