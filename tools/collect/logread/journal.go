@@ -36,6 +36,9 @@ func (r *reader) journalPeriod() (since, until time.Time) {
 	if !r.Since.IsZero() && r.Since.Before(since) {
 		since = r.Since
 	}
+	if r.JournalFrom.After(since) && r.JournalFrom.Before(end) {
+		since = r.JournalFrom
+	}
 	return since, end.Add(show.Either(r.Until.IsZero(), clockSkew, time.Second))
 }
 

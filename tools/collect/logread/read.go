@@ -57,6 +57,10 @@ type Request struct {
 	Entry *session.Entry
 	// PreviewSuffices is set if nothing fails, so that a VM's logs may be from before the probes.
 	PreviewSuffices bool
+	// Follows is set if the request is repeated every few seconds. The result then has no Memory.
+	Follows bool
+	// JournalFrom, if set, is where the journal is read from, because all before it is known.
+	JournalFrom time.Time
 }
 
 // A Result is what was read.
@@ -308,7 +312,7 @@ func (r *reader) finish() Result {
 	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Connections.IsLocal)
 	show.Sort(r.gaps, compareGaps)
 	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered, LostContainer: r.lostContainer}
-	if r.answered {
+	if r.answered && !r.Follows {
 		result.Memory = remember(r.s, all)
 	}
 	named := map[string]bool{} // a syslog file is several sources

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"pvelens/tools/show"
 )
 
 // ParseContainer reads docker or podman logs --timestamps. The name may be empty.
@@ -175,6 +177,7 @@ func (l *Log) addHealth(source Source, health healthState, read Read) {
 		}
 		_, _, e.template = c.classify(lines, noPriority)
 		e.Text = Text{strings.Replace(strings.Join(lines, "\n"), "\n", ": ", 1)}
+		e.lines = []lineID{idOf(result.Start, show.Either(e.Approximate, 0, e.Time.UnixNano()))}
 		entries = append(entries, e)
 	}
 	failingBy := startOfLostStreak(entries, health.FailingStreak)

@@ -183,6 +183,7 @@ func (l *Log) addFile(source Source, raw []string, clock fileClock, read Read) {
 	stamps := make([]stamp, len(raw))
 	for i, text := range redactLines(raw, read.isTail) {
 		lines[i], stamps[i] = newLine(text, raw[i])
+		lines[i].id = idOf(raw[i], 0)
 	}
 	times := clock.resolve(stamps)
 	lastStamped := -1
@@ -207,4 +208,5 @@ func (l *Log) addFile(source Source, raw []string, clock fileClock, read Read) {
 		}
 	}
 	l.addStream(source, entries, period{}, read)
+	l.streams[len(l.streams)-1].isPlainFile = true
 }

@@ -36,6 +36,7 @@ type record struct {
 
 // line is a redacted line without its leading timestamp.
 type line struct {
+	id       lineID
 	text     Text
 	at       time.Time
 	program  string
@@ -114,6 +115,7 @@ func linesOf(records []*record, read Read) []line {
 	for i, text := range redactLines(raw, read.mayLackLabel(records[0].at)) {
 		l, r := &lines[i], owners[i]
 		*l, _ = newLine(text, raw[i])
+		l.id = idOf(raw[i], r.at.UnixNano())
 		l.at, l.program, l.priority, l.attached = r.at, r.program, r.priority, i > 0 && r == owners[i-1]
 	}
 	return lines
@@ -122,14 +124,16 @@ func linesOf(records []*record, read Read) []line {
 // addStream adds a source's entries in order of time, and shortens those that are too long.
 func (l *Log) addStream(source Source, entries []Entry, covered period, read Read) {
 	shortened := 0
+	lines := make([]lineID, 0, len(entries))
 	for i := range entries {
+		lines = append(lines, entries[i].lines...)
 		if e := &entries[i]; len(e.Text.redacted) > maxEntry {
 			e.Text = e.Text.MessageFirst().Clip(maxEntry)
 			shortened++
 		}
 	}
 	l.lacks(Shortened, source, shortened)
-	l.streams = append(l.streams, stream{source: source, entries: sortedByTime(entries), read: covered, at: read.At})
+	l.streams = append(l.streams, stream{source: source, entries: sortedByTime(entries), read: covered, at: read.At, lines: lines})
 }
 
 // sortedByTime sorts indices, because entries are large. Ties keep their order.
@@ -148,7 +152,7 @@ func sortedByTime(entries []Entry) []Entry {
 // join appends one entry for each message.
 func join(entries []Entry, source Source, lines []line) []Entry {
 	entries = slices.Grow(entries, len(lines))
-	var m message
+	m := message{ids: make([]lineID, 0, len(lines))}
 	for _, l := range lines {
 		if strings.TrimSpace(l.text.redacted) == "" {
 			continue
@@ -168,6 +172,7 @@ func join(entries []Entry, source Source, lines []line) []Entry {
 type message struct {
 	first       line
 	lines       []string
+	ids         []lineID // of this message's lines and all earlier ones
 	last        time.Time
 	inTraceback bool
 	// plain counts the continuation lines that are not stack frames.
@@ -184,12 +189,13 @@ func (m *message) add(l line) {
 		m.plain++
 	}
 	m.inTraceback = strings.HasSuffix(l.text.redacted, tracebackHeader+":") || m.inTraceback && (l.indented || isFrame(l.text.redacted, ""))
-	m.lines, m.last = append(m.lines, l.text.redacted), l.at
+	m.lines, m.ids, m.last = append(m.lines, l.text.redacted), append(m.ids, l.id), l.at
 }
 
 func (m *message) entry(source Source) Entry {
 	e := Entry{Source: source, Time: m.first.at, Text: Text{strings.Join(m.lines, "\n")}, Program: m.first.program, Approximate: m.first.undated}
 	e.Severity, e.role, e.template = m.classifier.classify(m.lines, m.first.priority)
+	e.lines = slices.Clip(m.ids[len(m.ids)-len(m.lines):])
 	e.understated = m.classifier.understated
 	if e.Program == "systemd" {
 		e.role, e.Severity = systemdRole(m.lines[0], e.Severity)

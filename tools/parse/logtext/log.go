@@ -76,6 +76,8 @@ type Entry struct {
 	understated bool
 	// failingBy is [Group.FailingBy].
 	failingBy time.Time
+	// lines are those that it was joined from.
+	lines []lineID
 }
 
 // Read describes the command whose output is parsed.
@@ -157,6 +159,9 @@ type stream struct {
 	read    period
 	// at is when the command ran.
 	at time.Time
+	// lines are all that were read, also those whose entries a filter has removed. A plain file has them in its own order.
+	lines       []lineID
+	isPlainFile bool
 }
 
 // Log is the redacted messages of any number of sources. The zero value is empty.

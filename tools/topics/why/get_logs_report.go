@@ -63,6 +63,8 @@ type LogGap struct {
 	Source string `json:"untrusted_source,omitempty"`
 	Reason string `json:"reason"`
 	Hint   string `json:"hint,omitempty"`
+
+	isOfEarlierLines bool // which does not concern a follower
 }
 
 // Tables shows the messages as rows.
@@ -88,6 +90,10 @@ type logPages struct {
 	hasOlder   bool    // a limit kept lines of the period from being read
 	otherFiles []string
 	selector   string
+
+	// These are kept only for a [LogFollower].
+	logs    subjectLogs
+	begunAt time.Time
 }
 
 func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, logs subjectLogs) {
@@ -112,10 +118,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 			p.errors++
 		}
 		if q.Raw {
-			p.rows = append(p.rows, LogMessage{
-				Severity: e.Severity.String(), At: show.At(e.Time.Unix()), Approximate: e.Approximate, Host: logs.hosts[e.Source.Host],
-				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(), whole: e.Text, MayBeOwn: e.MayBeOwn,
-			})
+			p.rows = append(p.rows, rawMessage(e, logs))
 		}
 	}
 	if q.Raw {
@@ -125,6 +128,13 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 		m := groupMessage(g)
 		m.Host = logs.hosts[g.Source.Host]
 		p.rows = append(p.rows, m)
+	}
+}
+
+func rawMessage(e logtext.Entry, logs subjectLogs) LogMessage {
+	return LogMessage{
+		Severity: e.Severity.String(), At: show.At(e.Time.Unix()), Approximate: e.Approximate, Host: logs.hosts[e.Source.Host],
+		Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(), whole: e.Text, MayBeOwn: e.MayBeOwn,
 	}
 }
 
@@ -174,7 +184,7 @@ func (p *logPages) setGaps(logs subjectLogs) {
 }
 
 func describeLogGap(g logtext.Gap) LogGap {
-	gap := LogGap{Source: g.Source.Name}
+	gap := LogGap{Source: g.Source.Name, isOfEarlierLines: g.Kind == logtext.LimitReached}
 	whole := map[logtext.Kind]string{logtext.Journal: "the journal", logtext.File: "the log files", logtext.Health: "the health checks"}[g.Source.Kind]
 	switch g.Kind {
 	case logtext.LimitReached:
@@ -271,11 +281,15 @@ func (r *LogReport) abridge(messages bool) {
 	}
 }
 
+func (p *logPages) unansweredReason() string {
+	reason := cmp.Or(show.Each(p.failures, func(err error) string { return session.AsError(err).Message })...)
+	return p.about + ": could not read " + cmp.Or(reason, "any log")
+}
+
 // sentence holds counts only.
 func (p *logPages) sentence(in getLogsIn) string {
 	if !p.answered {
-		reason := cmp.Or(show.Each(p.failures, func(err error) string { return session.AsError(err).Message })...)
-		return p.about + ": could not read " + cmp.Or(reason, "any log") + "."
+		return p.unansweredReason() + "."
 	}
 	lines := show.If(in.Grep != "", "matching ") + "log line"
 	period := show.If(!p.since.IsZero(), " from "+show.At(p.since.Unix())+" to "+show.At(p.until.Unix()))

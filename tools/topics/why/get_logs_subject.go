@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/inventory"
@@ -34,7 +33,7 @@ type subjectLogs struct {
 	hosts map[string]string
 }
 
-func readSubjectLogs(s *session.Session, text string, since, until time.Time) (logs subjectLogs, err error) {
+func readSubjectLogs(s *session.Session, text string, request logread.Request) (logs subjectLogs, err error) {
 	if task, ok := logread.ParseServerTask(text); ok {
 		return readBackupServerTaskLog(s, task)
 	}
@@ -48,7 +47,6 @@ func readSubjectLogs(s *session.Session, text string, since, until time.Time) (l
 	if err != nil {
 		return logs, err
 	}
-	request := logread.Request{Since: since, Until: until}
 	switch {
 	case subject.withoutClusterFS, subject.backupServer != nil:
 		request.Machine = subject.target.Machine
