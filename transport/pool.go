@@ -65,6 +65,7 @@ type Pool struct {
 	cancel context.CancelCauseFunc
 
 	connections atomic.Uint64 // how many were made
+	intrusions  atomic.Uint64 // see Intrusions
 
 	dialAgent func(path string) (io.ReadWriteCloser, error)
 	writers   sync.WaitGroup // calls that may still write to the audit log
@@ -118,6 +119,9 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 	if c.NeedsLogAccess() && !h.Logs {
 		err := &allowlist.Refusal{Class: allowlist.NoLogs, Form: c.ID(), Rule: "log access is off"}
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
+	}
+	if isIntrusive(c.Form()) {
+		p.intrusions.Add(1)
 	}
 	line := auditLine(ctx, "allowed", h, c.ID())
 	line.Values = valuesOf(c)

@@ -90,6 +90,7 @@ func (p *Pool) Probe(ctx context.Context, t ProbeTarget) (result ProbeResult, er
 	if !r.Address.IsValid() {
 		return result, &Error{Code: Internal, Message: "the probe target was not checked"}
 	}
+	p.intrusions.Add(1)
 	line := AuditLine{Node: r.Machine[0], Form: "probe-get", Values: map[string]string{"address": r.Address.String()}}
 	if r.DNS {
 		line.Form = "probe-dns"

@@ -44,6 +44,7 @@ type RegistryConn struct {
 
 // Registry connects to nothing yet. If the name is not that of a permitted registry, every request is refused.
 func (p *Pool) Registry(name string) *RegistryConn {
+	p.intrusions.Add(1)
 	registry, _ := allowlist.RegistryNamed(name)
 	https := &http.Transport{
 		DialContext: p.opt.Dial, ForceAttemptHTTP2: true, TLSHandshakeTimeout: registryTimeout,

@@ -125,9 +125,11 @@ func (a *app) finish(c *cobra.Command) {
 		_ = c.Flags().MarkHidden("verbose")
 	}
 	if isLookup(c) {
+		addWatchFlag(c)
 		a.addCommonFlags(c)
 		a.takeNames(c)
 		a.takeColumns(c)
+		a.takeWatch(c)
 	}
 	if c.HasSubCommands() && !isLookup(c) {
 		c.Args = a.subcommand

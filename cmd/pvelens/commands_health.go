@@ -17,7 +17,7 @@ var healthCommands = []*commandRecord{{
 	help: "Checks the health of everything, and gives a summary of the problems, each with its cause and the next step.\n\n" +
 		"With a NAME, it describes that, as `pvelens show` does. Exit status: 0 if all is well, 1 if something needs attention, 4 if the scan was incomplete.",
 	examples: []string{"", "-o wide", "--watch=10m"},
-	traits:   traits{resolvesNames: true},
+	traits:   traits{resolvesNames: true, scans: true},
 }, {
 	name: "why", group: everyday, firstScreen: place{headingProblems, 2}, tool: why.WhyTool,
 	help: "Diagnoses something that is down, broken or slow, and says what fails, since when and why.\n\n" +
@@ -27,6 +27,7 @@ var healthCommands = []*commandRecord{{
 }, {
 	name: "checks", group: everyday, tool: status.ChecksTool,
 	examples: []string{"", "guest-state", "--deep"},
+	traits:   traits{scans: true},
 }, {
 	name: "explain", usage: "[CODE]", group: everyday, define: (*app).explainCodeCommand, takesReplay: true,
 	title: "Explain a finding code",
@@ -34,9 +35,9 @@ var healthCommands = []*commandRecord{{
 		"Without a code it lists all codes. It does not connect to any node.",
 	examples: []string{"BACKUP_STALE", ""},
 }, {
-	name: "logs", group: everyday, firstScreen: place{headingProblems, 3}, tool: mcpTool("get_logs"),
+	name: "logs", group: everyday, firstScreen: place{headingProblems, 3}, tool: mcpTool("get_logs"), define: (*app).logsCommand,
 	title: "Show what a guest, container or service logged",
-	help: "Sums up the journal, syslog and container output, with errors first. --raw prints the tail as it is.\n\n" +
+	help: "Sums up the journal, syslog and container output, with errors first. --raw prints the tail as it is, and -f follows it.\n\n" +
 		"NAME is a guest, node, stack, container, service, GUEST/SERVICE, URL or a task's UPID. Logs are off until you allow them in the profile.",
 	examples: []string{"zigbee2mqtt", "113 --since 6h --grep authori", "113/mosquitto --raw --lines 20"},
 	traits:   traits{resolvesNames: true, replaces: "journalctl dmesg"},
@@ -93,8 +94,8 @@ var healthCommands = []*commandRecord{{
 	traits:   traits{needsName: true, forOthers: "overview", withoutName: "updates"},
 }, {
 	name: "top", group: everyday, firstScreen: place{headingProblems, 4}, tool: guests.TopTool,
-	title:    "Show what uses the most CPU or memory",
-	examples: []string{"", "--node pve1 --sort wait", "immich --sort memory", "containers --sort memory"},
+	title:    "Show what uses the most CPU, memory, disk or network",
+	examples: []string{"", "--sort network", "--node pve1 --sort wait", "immich --sort memory", "containers --sort memory"},
 	traits:   traits{subject: "usage"},
 	habits:   habits{"docker stats": "containers", "top guests": "", "compose top": "", "compose config top": ""},
 }}

@@ -40,7 +40,7 @@ var toolCommands = []*commandRecord{
 		traits: traits{asksAbout: userinput.KindStack, needsName: true}},
 	{name: "diagnose", group: detailed, tool: mcpTool("diagnose"), examples: []string{"zigbee2mqtt"},
 		traits: traits{resolvesNames: true}},
-	{name: "get-logs", group: detailed, tool: mcpTool("get_logs"), examples: []string{"zigbee2mqtt"},
+	{name: "get-logs", group: detailed, tool: mcpTool("get_logs"), define: (*app).logsCommand, examples: []string{"zigbee2mqtt"},
 		traits: traits{resolvesNames: true}},
 	{name: "guest-health-summary", group: detailed, tool: mcpTool("guest_health_summary"), examples: []string{"paperless"},
 		traits: traits{asksAbout: userinput.KindGuest}},
@@ -63,6 +63,6 @@ var toolCommands = []*commandRecord{
 	{name: "pending-updates", group: detailed, tool: mcpTool("pending_updates"), define: (*app).updatesCommand, examples: []string{"", "pve2"}},
 	{name: "config-audit", group: detailed, tool: mcpTool("config_audit"), formats: formatNames,
 		examples: []string{"--min-severity warning", "vaultwarden", "-o nagios"},
-		traits:   traits{asksAbout: userinput.KindGuest, describesGuest: true}},
+		traits:   traits{asksAbout: userinput.KindGuest, describesGuest: true, scans: true}},
 	{name: "capabilities", group: detailed, tool: mcpTool("capabilities"), examples: []string{""}},
 }

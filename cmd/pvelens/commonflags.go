@@ -2,13 +2,14 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"pvelens/tools/show"
 )
 
 // flagSpellings are further names of the first of their targets that a command has. One that is
@@ -55,13 +56,9 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 	habit("no-stream", "", func(string) error { return nil })
 	habit("wide", "", func(string) error { return a.setOutput("wide") })
 	switch {
-	case flags.Lookup("watch") != nil:
-		habit("follow", "f", func(string) error { return flags.Set("watch", flags.Lookup("watch").NoOptDefVal) })
-	case flags.Lookup("since") != nil:
-		habit("follow", "f", func(string) error {
-			_, err := fmt.Fprintln(a.err, "pvelens cannot follow, so this is what there is now.")
-			return err
-		})
+	case flags.Lookup("follow") != nil:
+	case flags.Lookup("watch") != nil && (flags.Lookup("since") != nil || c.Name() == "status"):
+		addFollowFlag(c, "", func(on bool) error { return flags.Set("watch", show.Either(on, automaticPace, "0")) })
 	default:
 		flags.FuncP("filter", "f", "only rows that meet a `CONDITION`, such as state!=running", func(filter string) error {
 			name, value, ok := strings.Cut(filter, "=")

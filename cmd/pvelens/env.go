@@ -56,6 +56,10 @@ func (a *app) config() (*profiles.Config, error) {
 // env returns what the tools need. Nothing is read or dialled before a profile
 // is opened.
 func (a *app) env() (*session.Env, error) {
+	if a.sharedEnv != nil {
+		a.lastEnv.Store(a.sharedEnv)
+		return a.sharedEnv, nil
+	}
 	at, err := a.judgedAt()
 	if err != nil {
 		return nil, err

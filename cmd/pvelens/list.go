@@ -34,7 +34,7 @@ type list struct {
 	isReport  bool // its advice is the answer, and only tables with key columns are shortened
 }
 
-// listOf lays out a result. It may remove findings from it.
+// listOf lays out a result.
 func (a *app) listOf(r show.Tabler) list {
 	if fields := r.Head().Fields; fields != nil {
 		table := show.Picked(toolkit.Items(r), fields).Noted(omittedRows(r)...)
@@ -45,7 +45,8 @@ func (a *app) listOf(r show.Tabler) list {
 		// Nearly every container earns a hint about health checks or published ports.
 		problems := show.Only(containers.Findings, func(f judge.Finding) bool { return f.Severity != judge.Info })
 		l.hasAdvice = len(problems) < len(containers.Findings)
-		containers.Findings = problems
+		plain := *containers
+		plain.Findings, r = problems, &plain
 	}
 	l.tables = r.Tables()
 	return l

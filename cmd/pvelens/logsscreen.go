@@ -16,7 +16,7 @@ func (a *app) showLogs(r *why.LogReport) error {
 	s := a.textPage()
 	s.say(0, s.Paint(show.Bold, s.Local(r.InShort)))
 	if r.Raw {
-		s.logLines(r.Items)
+		s.logLines(r.Items, "")
 	} else {
 		s.logDigest(r.Items)
 	}
@@ -24,9 +24,7 @@ func (a *app) showLogs(r *why.LogReport) error {
 	if len(r.OtherFiles) > 0 {
 		s.Hang(&s.Builder, "", "", detailIndent, show.Join(" ", strings.Join(show.IDs(r.OtherFiles), ", "), show.More(r.MoreOtherFiles, "")))
 	}
-	notRead := show.Each(r.NotRead, func(g why.LogGap) string {
-		return show.Join("; ", show.Join(", ", show.ID(g.Source), g.Reason), asCommands(g.Hint))
-	})
+	notRead := show.Each(r.NotRead, describeGap)
 	if r.MoreNotRead > 0 {
 		notRead = append(notRead, show.More(r.MoreNotRead, ""))
 	}
@@ -37,6 +35,10 @@ func (a *app) showLogs(r *why.LogReport) error {
 	head := *r.Head()
 	head.Complete = true // the list above has said more than the usual line would
 	return a.showHead(&head)
+}
+
+func describeGap(g why.LogGap) string {
+	return show.Join("; ", show.Join(", ", show.ID(g.Source), g.Reason), asCommands(g.Hint))
 }
 
 var severityColours = map[string]show.Colour{"fatal": show.Red, "error": show.Red, "warning": show.Yellow, "debug": show.Dim}
@@ -67,9 +69,9 @@ func (s *page) logGroup(m why.LogMessage) {
 	s.logText("  ", m.Text)
 }
 
-// logLines names the source on every line only if there is no width, as in a pipe.
-func (s *page) logLines(messages []why.LogMessage) {
-	previous := ""
+// logLines names the source on every line only if there is no width, as in a pipe. Otherwise it does so
+// where that differs from the previous one, and returns the last.
+func (s *page) logLines(messages []why.LogMessage, previous string) string {
 	for _, m := range messages {
 		label := logTime(m.At) + show.Either(m.Approximate, "~", " ")
 		if source := logSource(m); s.Width == 0 {
@@ -81,6 +83,7 @@ func (s *page) logLines(messages []why.LogMessage) {
 		}
 		s.logText(label, m.Text)
 	}
+	return previous
 }
 
 func logSource(m why.LogMessage) string {

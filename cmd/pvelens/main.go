@@ -102,6 +102,12 @@ type app struct {
 	mostWorkloads    uint         // the limit of `top containers`; 0 is none
 	lastEnv          atomic.Pointer[session.Env]
 
+	// reading and sharedEnv are set in the app that runs a watched command line once.
+	reading   *reading
+	sharedEnv *session.Env
+	// sleep replaces the pause between reads in tests. It returns false to stop.
+	sleep func(time.Duration) bool
+
 	flagCompletions []func() // see completeFlag
 
 	serving bool // tell where the audit log begins
@@ -255,9 +261,20 @@ func (a *app) fail(err error) int {
 		fmt.Fprintf(a.err, "pvelens: %s\n", spoken.Error())
 	}
 	if a.json && a.format != formatCSV {
-		_ = a.printJSON(map[string]any{"error": map[string]string{"code": string(e.Code), "message": e.Message, "hint": e.Hint}})
+		_ = a.printJSON(failureLine{Error: errorFields(&e)})
 	}
 	return cmp.Or(map[show.Code]int{show.InvalidArgument: exitUsage, show.Refused: exitRefused}[e.Code], exitFailed)
+}
+
+// An errorJSON is an error as scripts get it.
+type errorJSON struct {
+	Code    show.Code `json:"code"`
+	Hint    string    `json:"hint"`
+	Message string    `json:"message"`
+}
+
+func errorFields(e *session.Error) errorJSON {
+	return errorJSON{Code: e.Code, Hint: e.Hint, Message: e.Message}
 }
 
 // judgedAt parses --at.

@@ -83,7 +83,7 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		"mounts qbittorrent":            "show qbittorrent",
 		"network sonarr":                "show sonarr",
 		"guests --sort memory":          "guests --by memory",
-		"docker logs -f sonarr":         "logs sonarr",
+		"docker logs sonarr":            "logs sonarr",
 		"ps -f status=stopped":          "containers --state exited",
 		"containers pve2":               "containers --node pve2",
 		"containers stopped":            "containers --state exited",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"pvelens/tools/show"
 )
@@ -17,6 +18,8 @@ const eraseLine = "\r\x1b[K"
 type progressLine struct {
 	mu    sync.Mutex
 	steps int
+	// hasEnded is set once a command that keeps reading has given its first answer.
+	hasEnded atomic.Bool
 }
 
 // step redraws the line. It stays narrower than the terminal: a wrapped line cannot be erased.
@@ -36,7 +39,9 @@ func (p *progressLine) clear(w io.Writer) {
 	fmt.Fprint(w, eraseLine)
 }
 
-func (a *app) showsProgress() bool { return a.draws(a.err) && !a.json }
+func (a *app) showsProgress() bool {
+	return a.draws(a.err) && !a.json && !a.progressLine.hasEnded.Load()
+}
 
 // progress updates the progress line if standard error is a terminal.
 func (a *app) progress(_ context.Context, _, _ int, what string) {
@@ -49,4 +54,10 @@ func (a *app) clearProgress() {
 	if a.showsProgress() {
 		a.progressLine.clear(a.err)
 	}
+}
+
+// endProgress clears the progress line for good.
+func (a *app) endProgress() {
+	a.clearProgress()
+	a.progressLine.hasEnded.Store(true)
 }

@@ -19,8 +19,17 @@ import (
 	"pvelens/tools/topics/why"
 )
 
-// show prints a report as people or as programs want it.
+// show prints a report, or keeps it for the view of --watch.
 func (a *app) show(r show.Tabler) error {
+	if a.reading != nil {
+		a.reading.keep(r)
+		return nil
+	}
+	return a.print(r)
+}
+
+// print prints a report as people or as programs want it.
+func (a *app) print(r show.Tabler) error {
 	status, glance := r.(*judge.Status)
 	a.code = a.exitStatus(r)
 	defer a.noteVMRoutes(r.Head())
@@ -294,12 +303,18 @@ func terminalWidth(w io.Writer) int {
 	return 80
 }
 
-func (a *app) width() int { w, _ := a.size(); return w }
+func (a *app) width() int {
+	if a.reading != nil {
+		return a.reading.width
+	}
+	w, _ := a.size()
+	return w
+}
 
 // screen is where the answer is read: colours only where a terminal shows them and
 // nobody asked not to.
 func (a *app) screen() show.Terminal {
-	return show.Terminal{Width: a.width(), Colour: !a.noColor && a.getenv("NO_COLOR") == "" && a.draws(a.out), Zone: time.Local}
+	return show.Terminal{Width: a.width(), Colour: !a.noColor && a.getenv("NO_COLOR") == "" && a.draws(a.display()), Zone: time.Local}
 }
 
 // draws reports whether w shows colours and lines that are written anew.

@@ -28,6 +28,7 @@ type traits struct {
 	takesPaths     bool   // it takes a stack or a container as MACHINE/NAME
 	describesGuest bool   // its screen may be about the guest of a stack or container
 	printsYAML     bool   // so it accepts -o yaml
+	scans          bool   // it runs the checks, so --watch repeats it slowly
 	searchFlag     string // takes an argument that names no machine
 	manyTerms      bool   // searchFlag takes several arguments
 	anyText        bool   // text that matches nothing is an empty result, and no error
