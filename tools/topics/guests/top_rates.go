@@ -37,7 +37,14 @@ func (l *Guests) addRates(s *session.Session, by string) {
 	}
 }
 
-func rateCell(rate *int64) string { return show.If(rate != nil, show.Size(rate)+"/s") }
+// rateCell has a decimal only below 10, as [show.Size] has for larger units.
+func rateCell(rate *int64) string {
+	const kib = 1 << 10
+	if rate != nil && *rate >= 10*kib && *rate < kib*kib {
+		rate = new(*rate / kib * kib)
+	}
+	return show.If(rate != nil, show.Size(rate)+"/s")
+}
 
 // rateNote says what the rates are averages of. It is empty if there are none.
 func rateNote(rows []GuestInUse) string {
