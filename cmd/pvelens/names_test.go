@@ -189,7 +189,7 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 		"containers --memory": "top containers --sort memory", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
 		"containers --sort mem": "top containers --sort memory", "status backups": "backups",
-		"whois 192.168.1.23": "ip 192.168.1.23",
+		"whois 192.168.1.23": "ip 192.168.1.23", "services --columns name,port": "services --fields name,port",
 	} {
 		_, _, errs := onDemo(t, line)
 		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {

@@ -200,7 +200,10 @@ func (p Part) Summary() string {
 	if p.Stack != nil {
 		ports = p.Stack.Ports
 	}
-	image := p.Image[strings.LastIndexByte(p.Image, '/')+1:]
+	image, digest, isPinned := strings.Cut(p.Image[strings.LastIndexByte(p.Image, '/')+1:], "@sha256:")
+	if isPinned && !strings.Contains(image, ":") {
+		image = fmt.Sprintf("%s@%.12s", image, digest)
+	}
 	return show.Join(", ", p.stateText(), p.Health, image, prefixed(show.Either(len(ports) == 1, "port ", "ports "), first(3, ports)), first(1, p.Sites))
 }
 

@@ -189,7 +189,7 @@ func (g GuestBackup) notes() []string {
 	return nil
 }
 
-// notesTable lists guests with identical notes and fixes together.
+// notesTable lists guests with identical notes together, and each of their fixes once.
 func (l *Backups) notesTable() show.Table {
 	var groups [][]GuestBackup
 	index := map[string]int{}
@@ -198,7 +198,7 @@ func (l *Backups) notesTable() show.Table {
 		if len(notes) == 0 {
 			continue
 		}
-		key := strings.Join(append(notes, g.Fix), "\n")
+		key := strings.Join(notes, "\n")
 		if _, seen := index[key]; !seen {
 			index[key] = len(groups)
 			groups = append(groups, nil)
@@ -211,7 +211,13 @@ func (l *Backups) notesTable() show.Table {
 		for _, note := range group[0].notes() {
 			t = t.Noted(show.Beside("-", note)...)
 		}
-		if remedy := group[0].Remedy; remedy != nil {
+		given := map[string]bool{}
+		for _, g := range group {
+			remedy := g.Remedy
+			if remedy == nil || given[g.Fix] {
+				continue
+			}
+			given[g.Fix] = true
 			first := len(t.Notes)
 			t = t.Noted(show.Beside("→", show.Join(" ", remedy.Advice, remedy.Precondition))...)
 			for _, command := range remedy.Commands {
