@@ -219,6 +219,7 @@ type watchState struct {
 	last    *reading // the last one that succeeded
 	failure error    // of the latest read, or nil
 	pause   time.Duration
+	nextAt  time.Time // when the next read begins
 }
 
 // A watchView shows the answers of a watched command.
@@ -256,6 +257,7 @@ func (a *app) keepReading(ctx context.Context, every *pace, scans bool) error {
 			state.last = r
 		}
 		state.pause = pauseAfter(time.Since(began), every.pause(scans || env.Intrusions() > 0))
+		state.nextAt = time.Now().Add(state.pause)
 		if err := view.update(state); err != nil {
 			return err
 		}

@@ -26,6 +26,8 @@ const (
 	gutter     = len(changeMark)
 	// markTime is how long a changed row stays marked, unless the next read takes longer.
 	markTime = 6 * time.Second
+	// overdueTime is how long a read may take before the screen says that it is waiting.
+	overdueTime = 10 * time.Second
 	// redrawTime is how soon a new size is seen.
 	redrawTime = 200 * time.Millisecond
 )
@@ -122,7 +124,11 @@ func (s *liveScreen) redraw() error {
 		return err
 	}
 	footer := s.footer(width)
-	text := firstLines(body, width, height-strings.Count(footer, "\n")) + strings.TrimSuffix(footer, "\n")
+	room := height - strings.Count(footer, "\n")
+	if width > 0 {
+		room -= len(fmt.Sprintf(cutNotice, strings.Count(body, "\n"))) / width // which wraps on a narrow terminal
+	}
+	text := firstLines(body, width, room) + strings.TrimSuffix(footer, "\n")
 	var draw strings.Builder
 	draw.WriteString("\x1b[H")
 	for i, line := range strings.Split(text, "\n") {
@@ -192,17 +198,24 @@ func (s *liveScreen) footer(width int) string {
 	}
 	if s.state.failure != nil {
 		paint(show.Yellow, s.state.describeFailure())
+	} else if time.Since(s.state.nextAt) > overdueTime {
+		paint(show.Yellow, s.state.describeAge()+", and the next has not arrived yet.")
 	}
 	pause := show.Long(int64(s.state.pause.Round(time.Second) / time.Second))
 	paint(show.Dim, "Read at "+s.state.last.at.Format(time.TimeOnly)+", with pauses of "+pause+". "+changeMark+"marks a change; q quits.")
 	return p.String()
 }
 
+func (state watchState) describeAge() string {
+	return "The last answer is " + show.Long(int64(time.Since(state.last.at)/time.Second)) + " old"
+}
+
 func (state watchState) describeFailure() string {
 	const longest = 200
-	age := show.Long(int64(time.Since(state.last.at) / time.Second))
-	return "The last answer is " + age + " old, because reading failed: " + show.Clip(show.Clean(session.AsError(state.failure).Message), longest) + "."
+	return state.describeAge() + ", because reading failed: " + show.Clip(show.Clean(session.AsError(state.failure).Message), longest) + "."
 }
+
+const cutNotice = "and %d more lines; enlarge the terminal to see them"
 
 // firstLines cuts a text that is higher than its screen, and says so. A line that is never
 // broken, since it is to be pasted, may take several rows.
@@ -217,5 +230,5 @@ func firstLines(text string, width, height int) string {
 	if height < 2 || rows <= height {
 		return text
 	}
-	return strings.Join(lines[:fit], "\n") + fmt.Sprintf("\nand %d more lines; enlarge the terminal to see them\n", len(lines)-fit)
+	return strings.Join(lines[:fit], "\n") + fmt.Sprintf("\n"+cutNotice+"\n", len(lines)-fit)
 }

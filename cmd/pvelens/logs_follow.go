@@ -65,7 +65,11 @@ func (a *app) followLogs(c *cobra.Command, words []string) error {
 		if err != nil {
 			return err
 		}
-		if !a.wait(ctx, pauseAfter(time.Since(began), followPause)) {
+		pause := pauseAfter(time.Since(began), followPause)
+		if isFirst { // which may have searched every machine for the name
+			pause = followPause
+		}
+		if !a.wait(ctx, pause) {
 			return nil
 		}
 	}

@@ -62,3 +62,24 @@ func TestLogsAreFollowed(t *testing.T) {
 		t.Errorf("exit status %d: %s%s", code, errs, out)
 	}
 }
+
+func TestAFollowedStackIsLookedUpOnce(t *testing.T) {
+	t.Parallel()
+	var listings, logReads atomic.Int64
+	sc := fixtures.Homelab()
+	sc.Logs = true
+	in := newInstallation(t, oneProfile).simulateWith(sc, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.Form().ReadsLogs() {
+			logReads.Add(1)
+		} else if strings.Contains(c.ID(), "docker-ps") {
+			listings.Add(1)
+		}
+		return a
+	}})
+	for _, name := range []string{"monitoring", "sonarr", "zigbee2mqtt", "113", "pve1", "photos.example.com"} {
+		_, _, errs, pauses := in.repeated("logs -f "+name, func() { listings.Store(0); logReads.Store(0) })
+		if len(pauses) != 2 || listings.Load() > 0 || logReads.Load() == 0 || strings.Contains(errs, "cannot be read") || strings.Contains(errs, "missed") {
+			t.Errorf("%s: the second read sent %d listings and %d log commands: %s", name, listings.Load(), logReads.Load(), errs)
+		}
+	}
+}

@@ -1,11 +1,13 @@
 package why
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
 	"time"
 
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/parse/logtext"
 	"pvelens/tools/session"
@@ -23,6 +25,7 @@ const journalOverlap = 15 * time.Minute
 type LogFollower struct {
 	lines   logtext.Follower
 	hasRead bool
+	subject string // replaces the one that was given, unless it is ""
 	// journalFrom is where the next read of a journal may begin, or zero.
 	journalFrom time.Time
 	gaps        []LogGap // of the last read, which are not reported again
@@ -35,7 +38,7 @@ func (f *LogFollower) Next(ctx context.Context, env *session.Env, args json.RawM
 		query logQuery
 		pages *logPages
 	)
-	isFirst, journalFrom := !f.hasRead, f.journalFrom
+	isFirst, subject, journalFrom := !f.hasRead, f.subject, f.journalFrom
 	// The tool changes nothing in f, because a call that has timed out may still be running.
 	tool := toolkit.Define(GetLogsTool.Name, GetLogsTool.Title, "", logPolicy, func(s *session.Session, in getLogsIn) (_ *LogReport, err error) {
 		if err := s.Logs().AllowAny(); err != nil {
@@ -43,7 +46,7 @@ func (f *LogFollower) Next(ctx context.Context, env *session.Env, args json.RawM
 		}
 		in.Raw = true
 		if !isFirst {
-			in.Since, in.Lines = "", 1
+			in.Subject, in.Since, in.Lines = cmp.Or(inventory.Text(subject), in.Subject), "", 1
 		} else if in.Since == "" && in.Lines == 0 && in.Limit == 0 {
 			in.Lines = firstFollowedLines
 		}
@@ -78,7 +81,7 @@ func (f *LogFollower) keepNews(r *LogReport, q logQuery, pages *logPages) {
 	r.NotRead, f.gaps = show.Only(gaps, func(g LogGap) bool { return !slices.Contains(f.gaps, g) }), gaps
 	r.NotShown, r.OtherFiles, r.MoreOtherFiles = nil, nil, 0
 	if !f.hasRead {
-		f.hasRead = true
+		f.hasRead, f.subject = true, pages.logs.exact
 		return
 	}
 	if q.Grep != "" {

@@ -29,6 +29,8 @@ type subjectLogs struct {
 	isTask bool
 	// selector is the subject that means the whole machine, if only a part of it was asked for.
 	selector string
+	// exact is a subject that means the same without a search of other machines, or "".
+	exact string
 	// hosts names, by place, the other machines whose logs mention the subject.
 	hosts map[string]string
 }
@@ -41,7 +43,8 @@ func readSubjectLogs(s *session.Session, text string, request logread.Request) (
 		return readTaskLog(s, text)
 	}
 	subject, err := resolveSubject(s, text, forLogs)
-	if err == nil && !namesOneService(text, subject.target) && s.StartOver() {
+	// A follower sees a new container up to a minute late, but then gets its earlier lines too.
+	if err == nil && !request.Follows && !namesOneService(text, subject.target) && s.StartOver() {
 		subject, err = resolveSubject(s, text, forLogs)
 	}
 	if err != nil {
@@ -63,6 +66,7 @@ func readSubjectLogs(s *session.Session, text string, request logread.Request) (
 			}
 		}
 		logs = readTargetLogs(s, subject.source.Directory, subject.target, request)
+		logs.exact = subject.target.Selector()
 	}
 	notRefused := func(g logread.Gap) bool { return session.AsError(g.Err).Code != show.Refused }
 	if !logs.Answered && len(logs.Gaps) > 0 && !slices.ContainsFunc(logs.Gaps, notRefused) {
