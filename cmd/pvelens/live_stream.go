@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -85,6 +86,9 @@ func sameAnswer(earlier, later string) bool {
 // clockFields differ in every answer. So do ages and other durations, whose names end in _s.
 var clockFields = []string{"collected_at", "judged_at", "measured_at", "from_at", "to_at", "since", "until", "sources", "ms"}
 
+// spokenAge matches an age within a text, such as Docker's "Up About a minute".
+var spokenAge = regexp.MustCompile(`\b(\d+|About an?|Less than a) (second|minute|hour|day|week|month|year)s?\b`)
+
 func sameValue(field string, earlier, later any) bool {
 	isDuration := strings.HasSuffix(field, "_ms") || strings.HasSuffix(field, "_s") && !strings.HasSuffix(field, "_per_s")
 	if before, isNumber := earlier.(float64); isNumber && field == "uptime_s" {
@@ -99,9 +103,21 @@ func sameValue(field string, earlier, later any) bool {
 		now, _ := later.(map[string]any)
 		names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(now))
 		return !slices.ContainsFunc(names, func(name string) bool { return !sameValue(name, before[name], now[name]) })
+	case string:
+		now, isText := later.(string)
+		return isText && sameText(before, now)
 	case []any:
 		now, _ := later.([]any)
 		return slices.EqualFunc(before, now, func(a, b any) bool { return sameValue(field, a, b) })
 	}
 	return earlier == later
+}
+
+func sameText(earlier, later string) bool {
+	before, beforeErr := time.Parse(time.RFC3339, earlier)
+	now, nowErr := time.Parse(time.RFC3339, later)
+	if beforeErr == nil && nowErr == nil {
+		return now.Sub(before).Abs() <= time.Second // a time that is derived from an uptime is rounded either way
+	}
+	return spokenAge.ReplaceAllString(earlier, "") == spokenAge.ReplaceAllString(later, "")
 }

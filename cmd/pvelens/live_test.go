@@ -164,6 +164,17 @@ func TestOnlyTimePassingIsNoChange(t *testing.T) {
 	}
 }
 
+func TestAnAgeInATextIsNoChange(t *testing.T) {
+	const before = `{"status":"Up About a minute (healthy)"}`
+	if !sameAnswer(before, `{"status":"Up 2 minutes (healthy)"}`) || sameAnswer(before, `{"status":"Up 2 minutes (unhealthy)"}`) {
+		t.Error("only the age must be ignored")
+	}
+	const booted = `{"at":"2026-11-29T00:34:04Z"}`
+	if !sameAnswer(booted, `{"at":"2026-11-29T00:34:05Z"}`) || sameAnswer(booted, `{"at":"2026-11-29T00:34:09Z"}`) {
+		t.Error("only the rounding of a time must be ignored")
+	}
+}
+
 func TestTopMeasuresRatesBetweenItsReads(t *testing.T) {
 	t.Parallel()
 	lab := newChangingLab(t)
