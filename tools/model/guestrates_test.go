@@ -1,6 +1,10 @@
 package model
 
 import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -28,6 +32,33 @@ func TestRatesBetweenTwoSamples(t *testing.T) {
 		}
 		if got.DiskRate() != nil {
 			t.Errorf("%s: the sum is known without the writes", name)
+		}
+	}
+}
+
+// The file's last update and counters are as rrdtool's info gives them.
+func TestRatesSinceAHistoryWasWritten(t *testing.T) {
+	const writtenAt, written, received = 1798159860, 13824000000, 3456000000
+	for _, name := range []string{"pve8-vm", "pve9-vm"} {
+		packed, err := os.ReadFile("../parse/testdata/rrd/" + name + ".rrd.gz")
+		if err != nil {
+			t.Fatal(err)
+		}
+		unpacked, err := gzip.NewReader(bytes.NewReader(packed))
+		if err != nil {
+			t.Fatal(err)
+		}
+		data, _ := io.ReadAll(unpacked) // the parser refuses a part
+		file, err := parse.ReadRRDFile(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sample := parse.RRDGuest{
+			Time: new(int64(writtenAt + 100)), DiskRead: new(int64(6912000000)), DiskWrite: new(int64(written + 500)), NetIn: new(int64(received + 900)),
+		}
+		want := GuestRates{DiskRead: new(int64(0)), DiskWrite: new(int64(5)), NetIn: new(int64(9)), RatePeriodS: new(int64(100))}
+		if diff := cmp.Diff(want, RatesFromHistory(parse.RRDHistory{file}, sample)); diff != "" {
+			t.Errorf("%s: %s", name, diff)
 		}
 	}
 }
