@@ -181,6 +181,13 @@ func TestTopContainersLeavesOutServices(t *testing.T) {
 	}
 }
 
+func TestAListWithoutColumnsOffersFields(t *testing.T) {
+	t.Parallel()
+	if _, _, errs := onDemo(t, "services --columns name,port"); !strings.Contains(errs, "services --fields name,port`") {
+		t.Error(errs)
+	}
+}
+
 func TestTheBestSuggestionComesFirst(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
@@ -189,7 +196,7 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 		"containers --memory": "top containers --sort memory", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
 		"containers --sort mem": "top containers --sort memory", "status backups": "backups",
-		"whois 192.168.1.23": "ip 192.168.1.23", "services --columns name,port": "services --fields name,port",
+		"whois 192.168.1.23": "ip 192.168.1.23",
 	} {
 		_, _, errs := onDemo(t, line)
 		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {
