@@ -83,7 +83,7 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		"mounts qbittorrent":            "show qbittorrent",
 		"network sonarr":                "show sonarr",
 		"guests --sort memory":          "guests --by memory",
-		"docker logs -f sonarr":         "logs sonarr",
+		"docker logs sonarr":            "logs sonarr",
 		"ps -f status=stopped":          "containers --state exited",
 		"containers pve2":               "containers --node pve2",
 		"containers stopped":            "containers --state exited",
@@ -178,6 +178,13 @@ func TestTopContainersLeavesOutServices(t *testing.T) {
 	_, out, errs := onDemo(t, "top containers --json")
 	if !strings.Contains(out, "immich-server") || strings.Contains(out, "pveproxy") {
 		t.Error(out, errs)
+	}
+}
+
+func TestAListWithoutColumnsOffersFields(t *testing.T) {
+	t.Parallel()
+	if _, _, errs := onDemo(t, "services --columns name,port"); !strings.Contains(errs, "services --fields name,port`") {
+		t.Error(errs)
 	}
 }
 

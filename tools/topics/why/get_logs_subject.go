@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/inventory"
@@ -30,11 +29,13 @@ type subjectLogs struct {
 	isTask bool
 	// selector is the subject that means the whole machine, if only a part of it was asked for.
 	selector string
+	// exact is a subject that means the same without a search of other machines, or "".
+	exact string
 	// hosts names, by place, the other machines whose logs mention the subject.
 	hosts map[string]string
 }
 
-func readSubjectLogs(s *session.Session, text string, since, until time.Time) (logs subjectLogs, err error) {
+func readSubjectLogs(s *session.Session, text string, request logread.Request) (logs subjectLogs, err error) {
 	if task, ok := logread.ParseServerTask(text); ok {
 		return readBackupServerTaskLog(s, task)
 	}
@@ -42,13 +43,13 @@ func readSubjectLogs(s *session.Session, text string, since, until time.Time) (l
 		return readTaskLog(s, text)
 	}
 	subject, err := resolveSubject(s, text, forLogs)
-	if err == nil && !namesOneService(text, subject.target) && s.StartOver() {
+	// A follower sees a new container up to a minute late, but then gets its earlier lines too.
+	if err == nil && !request.Follows && !namesOneService(text, subject.target) && s.StartOver() {
 		subject, err = resolveSubject(s, text, forLogs)
 	}
 	if err != nil {
 		return logs, err
 	}
-	request := logread.Request{Since: since, Until: until}
 	switch {
 	case subject.withoutClusterFS, subject.backupServer != nil:
 		request.Machine = subject.target.Machine
@@ -65,6 +66,7 @@ func readSubjectLogs(s *session.Session, text string, since, until time.Time) (l
 			}
 		}
 		logs = readTargetLogs(s, subject.source.Directory, subject.target, request)
+		logs.exact = subject.target.Selector()
 	}
 	notRefused := func(g logread.Gap) bool { return session.AsError(g.Err).Code != show.Refused }
 	if !logs.Answered && len(logs.Gaps) > 0 && !slices.ContainsFunc(logs.Gaps, notRefused) {
