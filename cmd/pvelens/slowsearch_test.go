@@ -45,3 +45,15 @@ func TestAListIsIncompleteOnlyWhileItsSearchIsTooSlow(t *testing.T) {
 	isSlow.Store(false)
 	lab.expect("stacks", exitOK, "dns", "!Files not read")
 }
+
+func TestADeniedSearchProvesNoPortFree(t *testing.T) {
+	t.Parallel()
+	lab := newRemovedDNSLab(t)
+	lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {
+		if strings.HasSuffix(id, "-compose-files") {
+			answer.Exit, answer.Stderr = 1, []byte("find: '/root': Permission denied\n")
+		}
+		return answer
+	})
+	lab.expect("ports free 103 8054", exitIncomplete, "may not enter every directory", "!try again")
+}

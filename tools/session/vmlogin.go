@@ -202,7 +202,7 @@ func (l *vmLogin) answer(e *Entry, c admitted) (transport.Result, error) {
 
 // runWhole is run, but returns errNeedsRoot instead of less than root would get.
 func (l *vmLogin) runWhole(c admitted) (transport.Result, error) {
-	if l.isRoot() || c.Form().Is(allowlist.MarksDenied) {
+	if l.isRoot() {
 		return l.run(c)
 	}
 	if !c.Form().Is(allowlist.WholeWithoutRoot) {

@@ -144,7 +144,7 @@ func (v *VMRoutes) fallBack(e *Entry, c admitted, sshErr error) (Output, error) 
 			return out, err
 		}
 	}
-	if needsRoot && c.Form().Is(allowlist.PartialWithoutRoot) {
+	if needsRoot && (c.Form().Is(allowlist.PartialWithoutRoot) || c.Form().Is(allowlist.MarksDenied)) {
 		return v.readPartially(e, c)
 	}
 	return Output{Form: c.Form()}, v.sshFailure(sshErr)
@@ -156,7 +156,7 @@ func (v *VMRoutes) IsUselessAgent(e *Entry, trouble parse.Trouble) bool {
 		trouble == parse.AgentSilent && !v.AgentWorked(e)
 }
 
-// readPartially lists as much of a VM's processes as a login without root can see.
+// readPartially reads as much of a VM's processes or files as a login without root can see.
 func (v *VMRoutes) readPartially(e *Entry, c admitted) (Output, error) {
 	login, err := v.logIn()
 	var result transport.Result
@@ -167,7 +167,9 @@ func (v *VMRoutes) readPartially(e *Entry, c admitted) (Output, error) {
 		return Output{Form: c.Form()}, v.sshFailure(err)
 	}
 	out, err := v.deliver(e, c, asGuestExec(c.Command, v.vm.VMID, result))
-	out.routeNote = v.routeNote("does not show which service owns a port over", errNeedsRoot)
+	if !c.Form().Is(allowlist.MarksDenied) {
+		out.routeNote = v.routeNote("does not show which service owns a port over", errNeedsRoot)
+	}
 	return out, err
 }
 

@@ -52,6 +52,9 @@ func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Unanswered != nil {
 		b.miss("the Compose files in %s: %s; try again", r.Name(), strings.TrimPrefix(session.AsError(r.Unanswered).Message, r.Name()+": "))
 	}
+	if r.Files.IsDenied {
+		b.missWithin(r, stackstate.DockerLANs, "the files in "+r.Name()+": "+stackread.DeniedSearch)
+	}
 	const value = "a fixed address"
 	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
 		b.missWithin(r, doubts.AddressScope, "a file in "+r.Name()+": "+doubts.AddressDoubt.Text(value, ""))

@@ -73,6 +73,9 @@ func (r Runtime) LacksFiles() bool {
 	return r.ListsDocker() && r.Place.Status == model.PlaceOK && !r.IsSearched
 }
 
+// DeniedSearch is the doubt about a machine whose search has [stackfiles.Search.IsDenied], with its remedy.
+const DeniedSearch = "the search for Compose files may not enter every directory; log in as root, or give the login sudo or the gate"
+
 // Unsearched names the machines that may have further removed stacks and differences.
 func Unsearched(runtimes []Runtime) (names []string) {
 	for _, r := range runtimes {

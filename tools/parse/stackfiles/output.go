@@ -106,7 +106,7 @@ var mountEscapes = strings.NewReplacer(`\040`, " ", `\134`, `\`)
 
 // complaints says what standard error holds, apart from files that do not exist.
 type complaints struct {
-	ofSearch, ofFilter bool
+	ofSearch, ofFilter, isDenied bool
 	// unopened has the files that grep could not read.
 	unopened map[string]bool
 }
@@ -129,7 +129,7 @@ func complaintsIn(stderr string, stops map[string]status) complaints {
 		case strings.Contains(message, "/lost+found"): // which an unprivileged guest cannot enter
 		case program == "stat" && isStop: // a symlink that leads nowhere
 		case program == "find", program == "stat":
-			c.ofSearch = true
+			c.ofSearch, c.isDenied = true, c.isDenied || strings.HasSuffix(message, "Permission denied")
 		}
 	}
 	return c

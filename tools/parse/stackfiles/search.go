@@ -20,6 +20,8 @@ type Search struct {
 	IsComplete bool
 	// IsCut is set if the search, or that of a mount, was ended early, as by its time limit.
 	IsCut bool
+	// IsDenied is set if it is incomplete because its user may not enter a directory.
+	IsDenied bool
 	// LacksFilter is set if the machine's grep has found keywords, but could not run the filters, like that of BusyBox.
 	LacksFilter bool
 	// Unsearched are the symlinks, subvolumes and mount points at which it stopped, sorted.
@@ -122,7 +124,7 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 	if isCut := exit < 0 || exit > 1; isCut || out.mounts["/"] == "" { // its tokens may end anywhere
 		return Search{IsCut: isCut}
 	}
-	s := Search{IsComplete: !complaints.ofSearch, Unsearched: slices.Collect(maps.Keys(out.stops))}
+	s := Search{IsComplete: !complaints.ofSearch, IsDenied: complaints.isDenied, Unsearched: slices.Collect(maps.Keys(out.stops))}
 	entered := out.enteredDirectories()
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
 		if mount == startOf(mount) || entered[mount] {

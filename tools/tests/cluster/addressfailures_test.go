@@ -31,3 +31,13 @@ func TestTheLimitOfGuestsHasAWayOut(t *testing.T) {
 	l.vms = []profiles.VM{{VMID: 300, Destination: "root@worker"}}
 	l.ip("10.0.0.99", "!was not queried for its containers")
 }
+
+func TestADeniedSearchDoubtsOnlyDockersNetworksOnTheLAN(t *testing.T) {
+	for driver, want := range map[string]string{"macvlan": "may not enter every directory", "bridge": "!may not enter every directory"} {
+		l := newAddressLab(t)
+		l.runDocker(driver)
+		l.entries["pve1/qemu-compose-files+201+3.inner.out"] = " / ext4 \nvolumes listed\nimages listed\n"
+		l.entries["pve1/qemu-compose-files+201+3.inner.err"] = "find: '/root': Permission denied\n"
+		l.ip("10.0.0.99", want)
+	}
+}

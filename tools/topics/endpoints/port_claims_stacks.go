@@ -29,6 +29,9 @@ func claimsOfStacks(s *session.Session, h services.Host, places []*docker.Docker
 }
 
 func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
+	if r.Files.IsDenied {
+		return []string{"removed stacks and unapplied edits: " + stackread.DeniedSearch}
+	}
 	if r.LacksFiles() {
 		return []string{"removed stacks and unapplied edits: the search for Compose files did not finish; try again"}
 	}
