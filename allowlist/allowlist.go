@@ -233,7 +233,7 @@ var programs = []program{
 		why: "Prints what sysfs and udev know about disks.",
 	},
 	{
-		name: "dpkg-query", options: "-W -f=FORMAT", operands: lines{"", "NAME..."},
+		name: "dpkg-query", options: "-W -S -f=FORMAT", operands: lines{"", "NAME..."},
 		why: "Prints the package database.",
 	},
 	{
@@ -473,6 +473,7 @@ var topics = [][]Form{
 	dhcpCommands,
 	changeCommands,
 	treeCommands,
+	appCommands,
 	guestUpdateCommands,
 	guestFactCommands,
 	guestLogCommands,

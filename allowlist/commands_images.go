@@ -1,10 +1,14 @@
 package allowlist
 
-// What image inspect sends: no environment, command or history, and only two labels.
+// What image inspect sends: no environment, command or history, and only three labels. The source
+// is sent only if it is on one of three forges, which leaves no room for a password.
 const (
 	imageFields = `{"id":{{json .ID}},"created":{{json .Created}},` +
 		`"tags":{{json .RepoTags}},"digests":{{json .RepoDigests}}{{with .Config}},` +
 		`"version":{{json (index .Labels "org.opencontainers.image.version")}},` +
+		`{{with index .Labels "org.opencontainers.image.source"}}` +
+		`{{if eq (printf "%.19s" .) "https://github.com/" "https://gitlab.com/" "https://codeberg.or"}}` +
+		`"source":{{json .}},{{end}}{{end}}` +
 		`"project":{{json (index .Labels "com.docker.compose.project")}}{{end}}`
 
 	dockerImageTemplate = imageFields + `,"tagged":{{json .Metadata.LastTagTime}}}`
@@ -16,7 +20,7 @@ var imageCommands = []Form{
 	{
 		ID:      "lxc-docker-image-inspect",
 		Why:     "Versions of Docker's images in a container",
-		Reveals: "Names, digests and dates of images; their version and Compose project labels",
+		Reveals: "Names, digests and dates of images; their version, source and Compose project labels",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"docker", "--host", "unix:///var/run/docker.sock",

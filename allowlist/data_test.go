@@ -347,14 +347,17 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if (strings.HasSuffix(f.ID, "-workloads") || strings.HasSuffix(f.ID, "-mount-owners")) && slices.Contains(f.Argv, "-xdev") {
 			mounts = false // find starts in directories that a running system has mounted, and stops at each mount point
 		}
+		if strings.HasSuffix(f.ID, "-database-files") && slices.Contains(f.Argv, "-xdev") {
+			mounts = false // find stops at each mount point
+		}
 		if strings.HasSuffix(f.ID, "-directories") && slices.Contains(f.Argv, "-fstype") {
 			mounts = false // find enters only the types of filesystem that it lists
 		}
 		if slices.Contains(f.Argv, "NETWORK") {
 			mounts = false // its paths are the node's own programs
 		}
-		if f.ID == "qemu-pool-state" {
-			mounts = false // it opens only the kernel's own files in /proc and /sys
+		if f.ID == "qemu-pool-state" || f.ID == "qemu-mount-devices" {
+			mounts = false // they open only the kernel's own files in /proc and /sys
 		}
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted

@@ -161,7 +161,7 @@ func TestOnlyListedCommandsEnterHomes(t *testing.T) {
 		if homes, files := h.opened(t); !slices.Equal(homes, want.enters) || !slices.Equal(files, want.opens) {
 			t.Errorf("%s enters %q and opens %q, but homeReads lists %q and %q", f.ID, homes, files, want.enters, want.opens)
 		}
-		if strings.Contains(out, "SECRET") || strings.Contains(out, "site.example") != (want.opens != nil) {
+		if strings.Contains(out, "SECRET") || strings.Contains(out, "site.example") != (want.opens != nil && !want.hasNoSite) {
 			t.Errorf("%s must print no secret, and the site only if it opens files: %q", f.ID, out)
 		}
 	}

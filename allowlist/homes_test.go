@@ -10,7 +10,9 @@ type homeRead struct {
 	commands []string
 	// enters and opens are what TestOnlyListedCommandsEnterHomes must see in the tree that it plants.
 	enters, opens []string
-	does          string
+	// hasNoSite is set if no planted file has anything that the commands print.
+	hasNoSite bool
+	does      string
 }
 
 var bothHomes = []string{"/home", "/root"}
@@ -61,6 +63,18 @@ var homeReads = []homeRead{
 		},
 		does: "They open every YAML and env file outside a home's own hidden directories, and print its path and time, [some keys](../../SECURITY.md#compose-files) " +
 			"of a Compose file, and the ports and private addresses in an env file. They also print the paths of symlinks.",
+	},
+	{
+		commands:  []string{"lxc-script-versions"},
+		enters:    []string{"/root"},
+		opens:     []string{"/root/.bash_history", "/root/.env"},
+		hasNoSite: true,
+		does:      "It opens every dotfile directly in `/root`, and prints the name and content of those that hold [only a version](../../SECURITY.md#applications).",
+	},
+	{
+		commands: []string{"host-database-files", "qemu-database-files"},
+		enters:   bothHomes,
+		does:     "They open no file. They print the path, size and time of files that are named like databases.",
 	},
 	{
 		commands: []string{"lxc-proxy-files"},

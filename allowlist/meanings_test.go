@@ -65,6 +65,10 @@ var pathMeanings = map[string]string{
 		"(such as `.env`, `*.yml` or `*.conf`) in the places that are searched for Compose files",
 	searchedDirectoryPattern: "a directory that can lead to those files",
 
+	databaseNames:    "that of `PG_VERSION`, `ibdata1`, `WiredTiger`, `*.db`, `*.sqlite` or `*.sqlite3`",
+	anonymousVolumes: "in or on the way to an anonymous volume of Docker, at most three levels deep",
+	withoutDatabases: "a directory of the system, of libraries or of a cache, or at least five levels deep",
+
 	shallowPaths: "at most four levels deep",
 	privatePaths: "inside a directory named `root`, inside a subdirectory of one named `home`, `homes` or `users`, inside a hidden directory or " +
 		"a guest's volume, or inside `/etc`, `/usr/include`, `/usr/lib`, `/usr/share` or `/usr/src`",
@@ -102,6 +106,9 @@ var filterMeanings = map[string]string{
 	volumeTemplate:        "the name, driver and directory of each volume, and its Compose labels for the project and the volume",
 	anyImageTemplate:      "the ID, name, tag, digest and date of each image",
 	danglingImageTemplate: "the ID, name, tag, digest and date of each dangling image",
+
+	scriptVersionPattern: "all of the file if it is a version with a dot and no IPv4 address; or the name of the community script that it runs",
+	mountDevicePattern:   "a mount's IDs, device number, root path, mount point and type",
 
 	criStatusPattern:   "when a container started and ended, its exit code, and whether it ran out of memory",
 	criTaskPattern:     "the name of a container's image, or of a pod's log directory",
@@ -172,7 +179,8 @@ var filterMeanings = map[string]string{
 
 	dockerSettingsTemplate: "its ID and name, the values of the keys and options that [dockersettings.go](dockersettings.go) lists, " +
 		"security options other than a seccomp profile, the names of a network's containers, and the name alone of any other key that is set",
-	dockerImageTemplate: "its ID, tags and digests, when it was built and tagged, and its version and Compose project labels",
+	dockerImageTemplate: "its ID, tags and digests, when it was built and tagged, its version and Compose project labels, " +
+		"and its source label if that begins like an address at GitHub, GitLab or Codeberg",
 	dockerOverviewTemplate: "the ID of each network, or the daemon's host name, version, data root, drivers, runtimes, address pools, security options, " +
 		"switches and insecure networks, and only whether it has proxies, mirrors, insecure registries, labels, generic resources or arguments for a runtime",
 
@@ -200,7 +208,7 @@ func init() {
 
 // directiveMeanings says what the directives of find's -printf and stat's -c print.
 var directiveMeanings = map[string]string{
-	"find %p": "path", "find %P": "path", "find %l": "link target", "find %y": "type", "find %s": "size",
+	"find %p": "path", "find %f": "name", "find %P": "path", "find %l": "link target", "find %y": "type", "find %s": "size",
 	"find %m": "mode", "find %U": "owner's ID", "find %u": "owner's name",
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",

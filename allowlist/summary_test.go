@@ -111,6 +111,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the usage of local filesystems", "the columns " + fields("--output")
 	case c.program == "systemctl" && c.has("--property"):
 		return "the state of the units " + codeList("and", c.operands(ValueArgument)...), "the properties " + fields("--property")
+	case c.program == "dpkg-query" && c.has("-S"):
+		return "the package database", "the path and package of each file with the given name"
 	case c.program == "date":
 		return "the clock", "the time"
 	case c.program == "sleep":

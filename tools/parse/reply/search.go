@@ -25,5 +25,6 @@ var otherSearches = []string{
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
 	"pbs-tasks", "host-package-log", "lxc-package-log", "qemu-package-log",
 	"board-sensors", "gpu-sensors", "local-templates", "storage-templates",
+	"lxc-script-versions", "lxc-program-owner", "qemu-program-owner", "host-database-files", "qemu-database-files",
 	"smb-disconnected", "task-log-errors", "vzdump-defaults", "vzdump-extras",
 }
