@@ -29,7 +29,7 @@ import (
 // them.
 func All() []toolkit.Tool {
 	return []toolkit.Tool{
-		homelab.OverviewTool, nodes.ListNodesTool, nodes.GetNodeCapacityTool, guests.ListGuestsTool, guests.GetGuestConfigTool,
+		homelab.OverviewTool, homelab.ListAppsTool, nodes.ListNodesTool, nodes.GetNodeCapacityTool, guests.ListGuestsTool, guests.GetGuestConfigTool,
 		guests.GetGuestStatusTool, storage.ListStorageTool, backups.ListSnapshotsTool, backups.ListBackupsTool,
 		nodes.InspectMachineTool, configuration.GetSettingsTool, endpoints.ListSitesTool, find.FindTool, endpoints.ListServicesTool,
 		containers.ListStacksTool, containers.ListGuestContainersTool, containers.ListWorkloadsTool, containers.InspectComposeStackTool, why.DiagnoseTool,

@@ -32,6 +32,11 @@ var coreCommands = []*commandRecord{{
 	examples: []string{"", "free 192.168.1.0/24 --count 3", "192.168.1.50-59 --quiet", "192.168.1.50", "immich"},
 	traits:   traits{subject: "address", alsoTakes: userinput.KindGuest, describesOne: true, takesClosest: true},
 }, {
+	name: "apps", group: everyday, firstScreen: place{headingLookUp, 0},
+	tool:     homelab.AppsTool,
+	examples: []string{"", "immich", "--backup no,partly", "--access proxy_and_lan", "-o csv"},
+	traits:   traits{anyText: true},
+}, {
 	name: "show", aliases: []string{"describe", "inspect"}, group: everyday, firstScreen: place{headingLookUp, 4},
 	tool: homelab.ShowTool, define: (*app).showCommand,
 	title:    "Describe one thing: state, size, ports, backup and problems",

@@ -29,6 +29,7 @@ var toolCommands = []*commandRecord{
 		traits: traits{asksAbout: userinput.KindSite}},
 	{name: "list-services", group: detailed, tool: mcpTool("list_services"), examples: []string{"--node pve1 --all", "-o csv"},
 		traits: traits{anyText: true}},
+	{name: "list-apps", group: detailed, tool: mcpTool("list_apps"), examples: []string{"", "immich"}, traits: traits{anyText: true}},
 	{name: "list-stacks", group: detailed, tool: mcpTool("list_stacks"), examples: []string{"", "--guest immich"},
 		traits: traits{asksAbout: userinput.KindStack}},
 	{name: "list-guest-containers", group: detailed, tool: mcpTool("list_guest_containers"), examples: []string{"immich", "--health unhealthy"}},

@@ -38,6 +38,7 @@ var pairs = []pair{
 		"items vmid name node state addresses cpu_ratio memory_used_bytes = items vmid name node status addresses cpu_ratio memory_used_bytes",
 	}, false},
 	{"show 104", "list_guests", `{"detail":"detailed"}`, []string{"items vmid name addresses onboot uptime_s memory_used_bytes"}, false},
+	{"apps", "list_apps", `{}`, []string{". in_short", "items name guest state version url access in_backup"}, true},
 	{"stacks", "list_stacks", `{}`, []string{". in_short", "items name guest state ports directory"}, true},
 	{"volumes --unused --sort size", "list_workloads", `{"topic":"volumes","unused":true,"sizes":true}`, []string{"items name guest state size_bytes = volumes name guest state size_bytes"}, false},
 	{"images", "list_workloads", `{"topic":"images"}`, []string{". in_short", "items name guest state stacks = images name guest state stacks"}, true},

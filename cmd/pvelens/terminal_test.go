@@ -26,7 +26,7 @@ var update = flag.Bool("update", false, "write what the terminal shows into test
 func TestTerminal(t *testing.T) {
 	port, state := regexp.MustCompile(`127\.0\.0\.1:\d+`), t.TempDir()
 	for _, words := range []string{
-		"demo", "status", "status --why", "guests", "show immich", "stacks", "stacks paperless", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
+		"demo", "status", "status --why", "guests", "apps", "apps immich", "show immich", "stacks", "stacks paperless", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
 		"inspect-compose-stack immich", "why paperless", "history", "backup-server-health",
 		"reboot pve2", "top --node pve1", "top immich", "timers nextcloud",
 		"list-guests", "list-storage", "list-snapshots", "recent-tasks", "cluster-health", "config-audit", "config-audit --why", "list-guest-containers", "guest-health-summary 106",

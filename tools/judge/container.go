@@ -180,7 +180,7 @@ func (j Judge) oneContainer(c model.Container) []*Finding {
 	if mayLackNesting(c) {
 		state.mayFollowFrom(nestingCause(c.Subject("")))
 	}
-	if databaseImage.MatchString(c.Image) {
+	if model.DatabaseImage.MatchString(c.Image) {
 		state.explains(databaseCause(c.Subject(c.Project)))
 	} else if c.Health == parse.HealthUnhealthy && len(c.DependsOn) > 0 {
 		state.mayFollowFrom(databaseCause(c.Subject(c.Project)))

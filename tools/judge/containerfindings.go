@@ -158,6 +158,9 @@ func (j Judge) ContainerFindings(answers []model.RuntimeAnswer, chosen func(mode
 				about(f.afterNetworkOwner(c, a), c)
 			}
 			about(j.containerNetwork(c, a), c)
+			for _, f := range j.LooseDatabases(a.Place, c, model.LooseDatabases(c, model.DatabaseSearch{})) {
+				about(f, c)
+			}
 		}
 		j.portConflicts(a.Place, rows, about)
 		projects := model.Projects(a.Containers)
@@ -169,7 +172,7 @@ func (j Judge) ContainerFindings(answers []model.RuntimeAnswer, chosen func(mode
 			}
 			j.summed(subject, own, about)
 			if files.Config != nil { // it alone shows some data to be in no backup; inspect_compose_stack asks for the rest
-				for _, f := range j.lostMounts(subject, mountsOf(own, files), a.OnNode) {
+				for _, f := range j.lostMounts(subject, MountsOf(own, files), a.OnNode) {
 					about(f, own...)
 				}
 			}
@@ -376,7 +379,7 @@ func (j Judge) stoppedService(subject, runtime string, s model.ComposeStack, ser
 	}
 	f := j.Find("COMPOSE_SERVICE_MISSING", severity, subject, name+" "+predicate, evidence...).ofService(predicate).
 		remedy(remedy).mayFollowFrom(containerDownCause(stopped[0]))
-	if isNeeded || databaseImage.MatchString(stopped[0].Image) { // its own container has no finding if it ended cleanly
+	if isNeeded || model.DatabaseImage.MatchString(stopped[0].Image) { // its own container has no finding if it ended cleanly
 		f.explains(databaseCause(subject))
 	}
 	for _, awaited := range awaitedBy(stopped[0], s) {

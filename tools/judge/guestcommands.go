@@ -8,3 +8,8 @@ func (j Judge) GuestCommands(subject string, commands ...[]string) []string {
 	steps := show.Each(commands, func(argv []string) Command { return inGuest(argv...) })
 	return tableFix(j.resolve(subject, Remedy{Commands: steps}), "").Commands
 }
+
+// InteractiveGuestCommand is [Judge.GuestCommands] for one command that asks questions.
+func (j Judge) InteractiveGuestCommand(subject string, argv ...string) []string {
+	return tableFix(j.resolve(subject, Remedy{Commands: []Command{inGuest(argv...).interactive()}}), "").Commands
+}

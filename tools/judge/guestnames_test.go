@@ -21,7 +21,7 @@ func TestDatabasesAreRecognisedByTheirWholeName(t *testing.T) {
 				"postgrest.service backup@mariadb.service mysqld_exporter.service redistribute.service",
 		},
 		{
-			databaseImage,
+			model.DatabaseImage,
 			"postgres postgres:16 docker.io/library/redis:7@sha256:ab ghcr.io/immich-app/postgres:14-vectorchord0.3.0 " +
 				"tensorchord/pgvecto-rs:pg14 valkey/valkey@sha256:ab registry:5000/mariadb lscr.io/linuxserver/mariadb:latest",
 			"prodrigestivill/postgres-backup-local mongo-express oliver006/redis_exporter postgrest/postgrest redis/redisinsight " +

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/blockdevices"
 	"pvelens/tools/show"
 )
 
@@ -20,12 +20,17 @@ type GuestFiles struct {
 	Kind     string
 	Config   *parse.GuestConfig
 	Mounts   []parse.GuestMount
+	VM       blockdevices.VMMounts
 	Backup   *model.GuestBackup
 	Findings []*Finding
 	Defaults *parse.VzdumpDefaults // of its node; nil where they were not read
 
 	guest model.Guest
 	kept  *model.Backups
+	// traced are the mounts in a VM of the one path that is being judged.
+	traced []blockdevices.Mount
+	// isWholeDisk is set if a disk is being judged, and no path on it.
+	isWholeDisk bool
 }
 
 // Judge fills in what is known of the guest's backups.
@@ -51,7 +56,7 @@ func BackupOf(m parse.ContainerMount, inUse bool, made *time.Time, g GuestFiles)
 	case g.Kind == "lxc":
 		b.InBackup, b.Reason = g.onContainer(&b, m, inUse)
 	default:
-		b.InBackup, b.Reason = g.onVM(&b)
+		b.InBackup, b.Reason = g.onVM(&b, g.traced)
 	}
 	if b.InBackup == "" {
 		b.InBackup, b.Reason = g.archived(&b, model.CleanPath(m.Source), made)
@@ -103,25 +108,6 @@ func (g GuestFiles) onContainer(b *model.MountBackup, m parse.ContainerMount, in
 	return show.If(reason != "", model.BackupUnknown), reason
 }
 
-// onVM judges by all disks at once: which of them a path lies on is not known.
-func (g GuestFiles) onVM(b *model.MountBackup) (verdict, reason string) {
-	in, out := model.InBackups("qemu", g.Config.Current)
-	switch {
-	case len(in)+len(out) == 0:
-		return model.BackupUnknown, "the VM has no disk"
-	case len(in) == 0:
-		b.Cause = model.ExcludedByChoice
-		return model.BackupNo, "backup=0 excludes every disk of the VM: " + strings.Join(out, ", ")
-	case len(out) > 0:
-		return model.BackupUnknown, "it may be on a disk that is not backed up: " + strings.Join(out, ", ")
-	}
-	b.GuestVolume = strings.Join(in, ",")
-	if d := model.Find(g.Config.Current.Disks, func(d parse.GuestDisk) bool { return show.Clean(d.Key) == b.GuestVolume }); d != nil {
-		b.GuestSource = show.Clean(cmp.Or(d.Volume, d.Source))
-	}
-	return "", ""
-}
-
 // archived ends the chain: what vzdump leaves out, the newest archive, and whether
 // the data can be older than that. made is when the oldest container that has the
 // mount was made: nothing else tells the age of the data.
@@ -146,12 +132,11 @@ func (g GuestFiles) archived(b *model.MountBackup, src string, made *time.Time) 
 	case made == nil || made.After(*r.Newest):
 		return model.BackupUnknown, "the newest backup is " + show.Long(*r.NewestAgeS) +
 			" old, and the containers that use it were created later, so the data may be newer"
-	case g.Kind != "lxc":
-		return model.BackupUnknown, "the VM's disks are backed up, but its mounts are not visible from the node;" +
-			" the path may be on a network filesystem"
+	case g.Kind != "lxc" && g.untraced(b, g.traced) != "":
+		return model.BackupUnknown, g.untraced(b, g.traced)
 	}
 	b.Archive, b.ArchiveAt, b.ArchiveAgeS = r.NewestVolume, r.NewestAt, r.NewestAgeS
-	if storage := g.kept.Storage(r.NewestStorage); storage != nil && storage.Type == "pbs" {
+	if storage := g.kept.Storage(r.NewestStorage); storage != nil && storage.Type == "pbs" && g.Kind == "lxc" {
 		b.Assumes = "no .pxarexclude file in the guest excludes it"
 	}
 	said := fmt.Sprintf("%s was backed up %s", b.GuestVolume, show.Ago(*r.NewestAgeS))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/facts"
@@ -32,6 +33,7 @@ type Report struct {
 	Updates    []model.NodeUpdates    `json:"updates"`
 	Audit      *Audit                 `json:"-"` // the same look, for other programs
 
+	Apps                 []apps.App        `json:"apps"`
 	Services             []servicelist.Row `json:"services"`
 	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
 	Sites                []uptime.Row      `json:"sites,omitempty"`
@@ -267,6 +269,7 @@ func (l *Loss) lose(b model.GuestBackup, storages []Space) {
 
 func (r *Report) Tables() []show.Table {
 	out := []show.Table{r.Status.Tables()[0].Noted(r.Careful...).Noted(model.Prefixed("Not checked: ", r.NotKnown)...)}
+	out = append(out, r.appTable())
 	out = append(out, uptime.Tables(r.Sites)...)
 	out = append(out,
 		column.Table("Nodes", r.Nodes, column.List[Capacity]{

@@ -1,7 +1,10 @@
 package judge
 
 import (
+	"cmp"
+
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/show"
@@ -23,4 +26,12 @@ func (r *Report) guestAddress(g model.Guest) string { return r.Addresses[g.Subje
 
 func (r *Report) nodeAddress(c Capacity) string {
 	return r.Addresses[model.Subject(c.Cluster, "node", c.Node)]
+}
+
+func (r *Report) appTable() show.Table {
+	return column.Table("Applications", r.Apps, column.List[apps.App]{
+		{Name: "app", Value: apps.App.Title}, {Name: "where", Value: apps.App.Machine}, {Name: "state"}, {Name: "version"}, {Name: "url"},
+		{Name: "access", Value: func(a apps.App) string { return a.Access.Text() }},
+		{Name: "backup", Value: func(a apps.App) string { return cmp.Or(a.DataWarning(), a.BackupText()) }},
+	})
 }

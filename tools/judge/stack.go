@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/blockdevices"
 	"pvelens/tools/show"
 )
 
@@ -103,7 +104,7 @@ func StackOf(a model.RuntimeAnswer, project string, files GuestFiles, j Judge) *
 	p, own := a.Place, model.Projects(a.Containers)[project]
 	r := &Stack{
 		Where: p.Where, Type: p.Type, Node: p.Node, Runtime: p.Runtime, Status: p.Status, Reason: p.Reason, Note: p.Note,
-		ComposeStack: model.StackOf(own, project), Networks: []model.StackNetwork{}, Mounts: mountsOf(own, files), Backup: files.Backup,
+		ComposeStack: model.StackOf(own, project), Networks: []model.StackNetwork{}, Mounts: MountsOf(own, files), Backup: files.Backup,
 	}
 	if r.Swarm {
 		r.Note = show.Join(" ", show.If(r.Note != "", show.Sentence(r.Note)), model.SwarmLimits)
@@ -158,14 +159,15 @@ func (r *Stack) networks() {
 	show.Sort(r.Networks, func(a, b model.StackNetwork) int { return strings.Compare(a.Name, b.Name) })
 }
 
-// mountsOf joins the containers' mounts by what is mounted, and judges whether that is in a
+// MountsOf joins the containers' mounts by what is mounted, and judges whether that is in a
 // backup.
-func mountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
+func MountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 	type mount struct {
 		parse.ContainerMount
-		inUse bool
-		first *time.Time // when the oldest container that has it was made
-		uses  []model.MountUse
+		inUse  bool
+		first  *time.Time // when the oldest container that has it was made
+		uses   []model.MountUse
+		traced []blockdevices.Mount
 	}
 	var all []mount
 	for _, c := range rows {
@@ -181,6 +183,9 @@ func mountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 				all, i = append(all, mount{ContainerMount: m}), len(all)
 			}
 			all[i].inUse = all[i].inUse || d.State == parse.StateRunning || d.State == parse.StatePaused
+			if all[i].traced == nil {
+				all[i].traced = files.VM.At(c.ID, m.Destination)
+			}
 			if d.Created != nil && (all[i].first == nil || d.Created.Before(*all[i].first)) {
 				all[i].first = d.Created
 			}
@@ -189,6 +194,7 @@ func mountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 	}
 	out := []model.StackMount{}
 	for _, m := range all {
+		files.traced = m.traced
 		show.Sort(m.uses, func(a, b model.MountUse) int {
 			return cmp.Or(strings.Compare(a.Container, b.Container), strings.Compare(a.Destination, b.Destination))
 		})

@@ -396,6 +396,8 @@ func WithoutGuest(m parse.ContainerMount) (MountBackup, bool) {
 		return MountBackup{InBackup: BackupUnknown, Reason: "the container runtime reports no path for it"}, true
 	case BelowAny(CleanPath(m.Source), []string{"/run", "/var/run", "/proc", "/sys", "/dev"}):
 		return no("a runtime path has no data to back up")
+	case m.Type == "bind" && (BelowAny(CleanPath(m.Source), systemPaths) || strings.HasSuffix(m.Source, ".sock")):
+		return no("a system file or socket has no data to back up")
 	}
 	return MountBackup{}, false
 }

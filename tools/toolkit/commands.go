@@ -15,6 +15,7 @@ type Command struct {
 
 // Commands lists the pairs. Of those with the same command or tool, the most general comes first.
 var Commands = []Command{
+	{Name: "apps", Tool: "list_apps", Separate: true},
 	{Name: "accept", Tool: "watch"},
 	{Name: "addresses", Tool: "list_addresses"},
 	{Name: "backups", Tool: "backup_coverage", Separate: true},

@@ -15,6 +15,7 @@ import (
 
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/uptime"
@@ -43,7 +44,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":      func(b *bool) bool { return b != nil && !*b },
 	"subject": subjectOf, "named": func(name string, n *need) named { return named{name, n} },
-	"slotKey": slotKey, "doubts": doubtsOf, "prose": prose, "breakable": breakable, "many": show.Many,
+	"slotKey": slotKey, "doubts": doubtsOf, "prose": prose, "breakable": breakable, "many": show.Many, "appCards": appCards,
 }).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText) + strings.TrimSpace(problemsText)))
 
 // Write writes a report as a page, with times in zone. The page runs no script and
@@ -188,6 +189,7 @@ func (v *view) sections() {
 		}
 	}
 	add("problems", "Problems", len(v.Urgent) > 0, "")
+	add("apps", "Applications", len(v.Apps) > 0, apps.Tally(v.Apps))
 	add("services", "Map", len(v.Topology.Items)+len(v.Services) > 0, v.Map.heading())
 	add("sites", "Sites", len(v.Sites) > 0 || v.isLive, uptime.Tally(v.Sites))
 	add("guests", "Guests", len(v.GuestRows) > 0, guestsHeading(v.GuestRows))

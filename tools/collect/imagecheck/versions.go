@@ -4,6 +4,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 
 	"pvelens/tools/collect/baseline"
@@ -11,6 +13,7 @@ import (
 	"pvelens/tools/concurrent"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/imageupdates"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -86,4 +89,28 @@ func remember(s *session.Session, read KnownVersions) {
 	known := RememberedVersions(s)
 	maps.Copy(known, read)
 	_ = statefile.Replace(filepath.Join(s.History, versionsFile), "", statefile.JSON(known))
+}
+
+// StartReading begins to read the images whose tags may hide their versions, unless those are remembered. What it
+// returns waits for that, and gives the most exact version of a container's image.
+func StartReading(s *session.Session, places []*docker.DockerPlace) func(model.Container) (string, apps.VersionSource) {
+	remembered := RememberedVersions(s)
+	mayHideVersion := func(c model.Container) bool {
+		_, isRead := remembered.Of(c)
+		return !isRead && c.ImageID != "" && c.UID == "" && strings.Count(c.Tag(), ".") < 2
+	}
+	unread := show.Only(places, func(p *docker.DockerPlace) bool { return slices.ContainsFunc(p.Containers, mayHideVersion) })
+	quiet := s.Isolated() // without the labels, the tags remain
+	read := concurrent.OnceValues(func() (KnownVersions, error) { return ReadVersions(quiet, unread), nil })
+	go func() {
+		defer concurrent.LogPanic()
+		_, _ = read()
+	}()
+	return func(c model.Container) (string, apps.VersionSource) {
+		known, _ := read()
+		if version, _ := known.Of(c); version != "" && version != c.Tag() && strings.Count(c.Tag(), ".") < 2 {
+			return version, apps.FromLabel
+		}
+		return c.Tag(), apps.FromTag
+	}
 }

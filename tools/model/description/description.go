@@ -42,6 +42,8 @@ type Details struct {
 	ExitCode      *int     `json:"exit_code,omitempty"`
 	Restarts      *int     `json:"restarts,omitempty"`
 	RestartPolicy string   `json:"restart_policy,omitempty"`
+	// Applications are those of a guest or service that are outside containers and have a version, as "gitea 1.25.1".
+	Applications []string `json:"applications,omitempty"`
 	// Finished is set for a job of a stack that ended well, and Maintenance for a node in HA's maintenance mode.
 	Finished    bool `json:"job_finished,omitempty"`
 	Maintenance bool `json:"in_maintenance,omitempty"`

@@ -62,6 +62,7 @@ func (d Description) Fields() (fields []Field) {
 	}
 	add("Image", d.Image)
 	add("Version", show.If(!strings.HasSuffix(d.Image, ":"+d.ImageVersion), d.ImageVersion))
+	add("Version", strings.Join(d.Applications, ", "))
 	add("Version", prefixed("Proxmox VE ", d.Version))
 	if d.Kind.IsGuest() {
 		add("Address", show.Join(" on ", cmp.Or(AddressText(d.Addresses, d.AddressAgeS), "none known"), strings.Join(d.Networks, ", ")), d.AddressNote)

@@ -44,7 +44,8 @@ type Container struct {
 	NewerTag string `json:"newer_tag,omitempty"` // of the same major
 	NewMajor string `json:"new_major,omitempty"`
 	// NewSeries is of the same major, but no routine update. NewerTag is then a patch of the running series.
-	NewSeries string `json:"new_series,omitempty"`
+	NewSeries    string `json:"new_series,omitempty"`
+	ReleaseNotes string `json:"release_notes,omitempty"`
 	// Reason says why there may be updates that are not shown.
 	Reason string `json:"reason,omitempty"`
 
@@ -92,7 +93,7 @@ func (c *Container) describe(image *Image, now time.Time) {
 		return
 	}
 	if !c.isBuiltLocally(image) && !c.seemsBuiltLocally(image) { // whose label is that of its base
-		c.Version = versionOf(c.ref.Tag, image.Version)
+		c.Version, c.ReleaseNotes = versionOf(c.ref.Tag, image.Version), image.releaseNotes()
 	}
 	if built, known := image.builtAt(); known {
 		c.ImageAgeS = show.AgeS(now, built.Unix())

@@ -20,8 +20,8 @@ type Image struct {
 	ID              string
 	Tags, Digests   []string
 	Created, Tagged string
-	// Version and Project are labels, which an image can inherit from its base.
-	Version, Project string
+	// Version, Source and Project are labels, which an image can inherit from its base.
+	Version, Source, Project string
 }
 
 // ParseImages returns images by their IDs, which begin with sha256:. It keeps the readable lines.
@@ -109,4 +109,15 @@ func isExcluded(ref imagetags.Reference, patterns []string) bool {
 		}
 	}
 	return false
+}
+
+var repositoryURL = regexp.MustCompile(`^(https://(github\.com|gitlab\.com|codeberg\.org)/[\w-][\w.-]{0,99}/[\w-][\w.-]{0,99}?)(\.git)?/?$`)
+
+// releaseNotes returns the list of releases of the repository that the image names, or "".
+func (image *Image) releaseNotes() string {
+	m := repositoryURL.FindStringSubmatch(image.Source)
+	if m == nil {
+		return ""
+	}
+	return m[1] + show.If(m[2] == "gitlab.com", "/-") + "/releases"
 }

@@ -98,7 +98,11 @@ func StackTables(r Report) []show.Table {
 		for _, c := range s.Containers {
 			t.Rows = append(t.Rows, []string{c.Name, c.versionText(), c.ageText(), c.updateText(), c.NewSeries, c.NewMajor})
 		}
-		t = t.Noted(reasonNotes("More updates may exist for ", s.Containers)...).Noted(s.Advice)
+		t = t.Noted(reasonNotes("More updates may exist for ", s.Containers)...)
+		for url := range show.Groups(s.Containers, func(c Container) string { return c.ReleaseNotes }) {
+			t = t.Noted(show.If(url != "", "Release notes: "+url))
+		}
+		t = t.Noted(s.Advice)
 		for _, line := range s.Commands {
 			t.CommandNotes, t.Notes = append(t.CommandNotes, len(t.Notes)), append(t.Notes, "\t"+line)
 		}

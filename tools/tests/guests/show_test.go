@@ -43,7 +43,7 @@ func TestShowReadsOnlyItsSubject(t *testing.T) {
 		name, vmid     string
 		commands, perl int
 	}{
-		{"104", "104", 26, 0}, {"102", "102", 23, 3}, {"stack/102/wiki", "102", 23, 3}, {"local", "", 20, 0}, {"birch", "", 48, 0},
+		{"104", "104", 28, 0}, {"102", "102", 23, 3}, {"stack/102/wiki", "102", 23, 3}, {"local", "", 20, 0}, {"birch", "", 48, 0},
 	} {
 		env := harness.ScenarioEnv(t, harness.WithBundles(harness.NewVMHomelab(3).Scenario(t)))
 		showScreen(t, env, tt.name)

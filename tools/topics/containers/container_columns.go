@@ -3,7 +3,6 @@ package containers
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -49,8 +48,8 @@ var containerColumns = column.List[containerRow]{
 	},
 	{
 		Name: "version", Placement: column.Key, Partial: true,
-		Words: func(c containerRow) []string { return []string{c.version, containerVersion(c.Container)} }, // a list may show either
-		Value: func(c containerRow) string { return cmp.Or(c.version, containerVersion(c.Container)) },
+		Words: func(c containerRow) []string { return []string{c.version, c.Tag()} }, // a list may show either
+		Value: func(c containerRow) string { return cmp.Or(c.version, c.Tag()) },
 	},
 	{
 		Name: "ports", Placement: column.Key, Value: containerRow.portsCell,
@@ -71,7 +70,7 @@ var containerColumns = column.List[containerRow]{
 	{Name: "notes", Partial: true, Value: func(c containerRow) string {
 		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
 	}},
-	{Name: "tag", Placement: column.OnRequest, Partial: true, Value: func(c containerRow) string { return containerVersion(c.Container) }},
+	{Name: "tag", Placement: column.OnRequest, Partial: true, Value: func(c containerRow) string { return c.Tag() }},
 	{Name: "networks", Placement: column.OnRequest, Partial: true, Known: containerRow.isInspected, Words: containerRow.networkNames},
 	{Name: "address", Also: "ip", Placement: column.OnRequest, Known: containerRow.isInspected, Words: containerRow.addresses},
 	{Name: "volumes", Also: "mounts", Placement: column.OnRequest, Partial: true, Known: containerRow.isInspected, Words: containerRow.volumes},
@@ -168,20 +167,8 @@ func (c containerRow) stateWords() []string {
 	return []string{c.summary(), c.State, show.If(c.State == parse.StateRunning, c.Health), show.If(c.State == parse.StateExited, model.Stopped)}
 }
 
-// containerVersion is the tag of a container's image, or else the start of its digest.
-func containerVersion(c model.Container) string {
-	name, digest, isPinned := strings.Cut(c.ShortImage(), "@sha256:")
-	if _, tag, isTagged := strings.Cut(path.Base(name), ":"); isTagged {
-		return tag
-	}
-	if isID := len(name) >= 12 && strings.Trim(name, "0123456789abcdef") == ""; isPinned || isID {
-		return fmt.Sprintf("%.12s", cmp.Or(digest, name))
-	}
-	return show.If(name != "", "latest")
-}
-
 func (c containerRow) mayHideVersion() bool {
-	return !c.hasImage && c.ImageID != "" && c.UID == "" && !imagetags.IsVersion(containerVersion(c.Container))
+	return !c.hasImage && c.ImageID != "" && c.UID == "" && !imagetags.IsVersion(c.Tag())
 }
 
 // portsOnMachine lists the ports that a container publishes, itself or via another, or has at an address of its own.

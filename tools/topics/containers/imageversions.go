@@ -25,7 +25,7 @@ func imageVersionsOf(s *session.Session, places []*docker.DockerPlace, container
 // setImageVersions leaves out a version that only repeats the tag.
 func setImageVersions(containers []model.Container, known imagecheck.KnownVersions) {
 	for i, c := range containers {
-		if version, _ := known.Of(c); version != containerVersion(c) {
+		if version, _ := known.Of(c); version != c.Tag() {
 			containers[i].ImageVersion = version
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/composefiles"
 	"pvelens/tools/collect/docker"
@@ -228,6 +229,10 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 		func() {
 			if p.Guest.Type == "lxc" {
 				f.Mounts = docker.ReadGuestMounts(s, p)
+			} else if !s.Profile.AllowsOnlyReports() {
+				quiet := s.Isolated() // without them, the verdict says that it is unknown
+				host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
+				f.VM = appread.ReadVMMounts(quiet, p, host)
 			}
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },

@@ -13,7 +13,7 @@ func TestContainerVersion(t *testing.T) {
 		"redis:8": "8", "redis": "latest", "db": "latest", "registry.lan:5000/redis": "latest", "redis:8@" + digest: "8",
 		"redis@" + digest: "0123456789ab", digest: "0123456789ab", "0123456789ab": "0123456789ab", "": "",
 	} {
-		if got := containerVersion(model.Container{Image: image}); got != want {
+		if got := (model.Container{Image: image}).Tag(); got != want {
 			t.Errorf("%s: got %q, want %q", image, got, want)
 		}
 	}

@@ -82,9 +82,11 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 			}
 		}
 		var ofNodes equipment
+		var scripted []scriptedApp
 		concurrent.Together(
 			func() { places = f.readContainers(places) },
 			func() { ofNodes = f.readEquipment() },
+			func() { scripted = f.readScriptedApps() },
 		)
 		answers := docker.Answers(places)
 		for _, p := range model.Places(answers) {
@@ -105,6 +107,9 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 		}
 		if len(f.out.Items) == 0 && mayBeName {
 			f.searchHostName(containers)
+		}
+		for _, app := range scripted {
+			f.addGuest(app.guest, "has "+app.Name+" "+app.Version)
 		}
 		if query.isName() {
 			f.searchKnownServices()

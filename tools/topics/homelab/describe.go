@@ -6,6 +6,7 @@ import (
 
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
+	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/baseline"
 	"pvelens/tools/collect/docker"
@@ -75,6 +76,9 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 		}
 		if d := &out.Items[0]; d.Kind == description.Container {
 			d.ImageVersion = imageVersions(s.Isolated(), inv, match.Machine)[d.Name]
+		}
+		if d := &out.Items[0]; match.Machine != nil && match.Machine.Guest != nil && (d.Kind.IsGuest() || d.Kind == topology.Service) {
+			d.Applications = nativeVersions(s.Isolated(), match.Machine, hosts, show.If(d.Kind == topology.Service, d.Name))
 		}
 		out.addLimits(s, result, match)
 		out.addCommands(s, match)
@@ -209,4 +213,17 @@ func itemsNamed(model description.Model, match locate.Match) []topology.ID {
 		isNamed := string(d.Kind) == string(match.Kind) && name == match.Name
 		return (isNamed || isMember) && (isAnywhere || slices.Contains(graph.Subtree(machine), id))
 	})
+}
+
+// nativeVersions names the applications of a guest that have a version, or only that of one of its services.
+func nativeVersions(s *session.Session, m *locate.Machine, hosts []services.Host, service string) (versions []string) {
+	host := model.ValueOr(model.Find(hosts, func(h services.Host) bool { return h.Subject == m.Subject }), m.Host)
+	for _, n := range appread.ReadNatives(s, m.Guest, host) {
+		isMeant := service == "" || slices.ContainsFunc(n.Services, func(own services.Service) bool { return own.Name == service })
+		if isMeant && n.Version != "" {
+			versions = append(versions, n.Name+" "+n.Version)
+		}
+	}
+	slices.Sort(versions)
+	return versions
 }

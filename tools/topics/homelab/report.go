@@ -1,20 +1,25 @@
 package homelab
 
 import (
+	"slices"
+
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect/addressbook"
 	"pvelens/tools/collect/composefiles"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/imagecheck"
 	"pvelens/tools/collect/inspect"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/nodestatus"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/facts"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
+	"pvelens/tools/model/topology"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
@@ -86,6 +91,7 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		addBackupServers(s, l, r)
 		r.Status = *status.OfScan(s, l)
 		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
+		addApps(s, l, hosts, r)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
@@ -144,5 +150,24 @@ func addBackupServers(s *session.Session, result *scan.Result, r *judge.Report) 
 		return storage.BackupServerComponents(s, e, model.ComponentDisk)
 	}) {
 		r.Disks = append(r.Disks, show.Only(disks, func(disk judge.StorageComponent) bool { return disk.Name != "all" })...)
+	}
+}
+
+func addApps(s *session.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
+	backups := map[*inventory.Cluster]judge.BackupReport{}
+	for _, c := range result.Clusters {
+		backups[c.Of] = c.Backups
+	}
+	r.Apps, _ = overview.Apps(s.ForCheck().Isolated(), toolkit.JudgeOf(s), overview.AppSources{ // a row says what was not read
+		Inv: result.Inv, Hosts: hosts, ImageVersion: imagecheck.StartReading(s, result.Places),
+		Backups: func(c *inventory.Cluster) judge.BackupReport { return backups[c] },
+	})
+	versions := map[topology.ID][]string{}
+	for _, a := range show.Only(r.Apps, func(a apps.App) bool { return a.Kind == apps.Service && a.Version != "" }) {
+		guest := topology.ID(a.Subject(""))
+		versions[guest] = append(versions[guest], a.Name+" "+a.Version)
+	}
+	for i, item := range r.Topology.Items {
+		r.Details[i].Applications = slices.Sorted(slices.Values(versions[item.ID]))
 	}
 }

@@ -23,7 +23,9 @@ type UpdatesList struct {
 	show.Page
 	Items []model.NodeUpdates `json:"items"`
 	imageupdates.Report
-	NotChecked string `json:"not_checked,omitempty"`
+	Applications     []scriptedApp `json:"applications,omitempty"`
+	MoreApplications int           `json:"more_applications,omitempty"`
+	NotChecked       string        `json:"not_checked,omitempty"`
 
 	withGuests, isSummary bool
 }
@@ -67,7 +69,7 @@ func UpdatesTool(options *UpdatesOptions) toolkit.Tool {
 			"with update commands. Set guests for the whole homelab. Stale package lists give no count; a detailed result names the packages.",
 		toolkit.Policy[pendingUpdatesIn, *UpdatesList]{
 			MaxBytes:  toolkit.MaxList,
-			FirstToGo: "OtherContainers:0 NotSearched:5 OutdatedStacks:3 Findings:6",
+			FirstToGo: "OtherContainers:0 Applications:3 NotSearched:5 OutdatedStacks:3 Findings:6",
 			// Each guest takes seconds, and the node can turn out to name one.
 			Deep:             func(in pendingUpdatesIn) bool { return in.Guests || in.Guest != "" || in.Node != "" },
 			ReadsOnlyItsPage: func(in pendingUpdatesIn) bool { return in.Guests },
@@ -109,6 +111,11 @@ func listUpdates(s *session.Session, in pendingUpdatesIn, options UpdatesOptions
 	}
 	concurrent.Together(
 		func() { out.Report = imageUpdates(forImages, imagePlaces(forImages, hosts, guests, in), in, options) },
+		func() {
+			if in.Offset == 0 && s.Fields == nil {
+				out.Applications = scriptedApps(s, guests)
+			}
+		},
 		func() {
 			var rows []model.NodeUpdates
 			if in.Guest == "" {

@@ -76,6 +76,7 @@ func (l *UpdatesList) Tables() []show.Table {
 	if last := len(tables) - 1; l.Returned < l.Total {
 		tables[last] = tables[last].Noted(l.Page.Note(l.rowNoun()))
 	}
+	tables = append(tables, scriptedAppTables(l.Applications)...)
 	if imageupdates.OutdatedSentence(l.Report) != "" { // which has replaced the counts in the headline
 		tables = append(tables, show.Table{Title: imageupdates.Sentence(l.Report)})
 	}

@@ -1,0 +1,82 @@
+package appread
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/vm"
+	"pvelens/tools/model"
+	"pvelens/tools/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/parse/appfiles"
+	"pvelens/tools/parse/blockdevices"
+	"pvelens/tools/parse/procfs"
+	"pvelens/tools/session"
+	"pvelens/tools/show"
+)
+
+// containerPIDs has a process of each running container that is wanted, by its ID.
+func containerPIDs(h services.Host, isWanted func(services.Service) bool) map[string]procfs.PID {
+	pids := map[string]procfs.PID{}
+	for _, s := range h.Services {
+		if s.Container != nil && s.PID != 0 && isWanted(s) {
+			pids[s.Container.ID] = s.PID
+		}
+	}
+	return pids
+}
+
+// runForProcesses returns the output of a command for all batches of some processes that have answered.
+func runForProcesses(s *session.Session, place *docker.DockerPlace, command string, pids []procfs.PID) (joined []byte) {
+	if place.Guest != nil && place.Reach() == nil && vm.UsesBusyBox(place.Entry, place.Guest) { // whose find lacks the options
+		return nil
+	}
+	slices.Sort(pids)
+	for batch := range slices.Chunk(pids, session.MaxInits) {
+		out, err := docker.RunOn(s, place, command, show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })...)
+		if err == nil && out.Exit == session.ExitTimedOut {
+			err = session.Errorf(show.Timeout, "%s: %s exceeded its time limit", place.Name(), out.Form.ID)
+		}
+		s.Tolerate(place.ProblemNode(), err)
+		joined = append(joined, out.Stdout...)
+	}
+	return joined
+}
+
+// ReadVMMounts reads the mounts of a running VM and of its containers. It is zero for any other machine.
+func ReadVMMounts(s *session.Session, place *docker.DockerPlace, h services.Host) blockdevices.VMMounts {
+	if h.Kind != services.VM || !h.Has(services.ProcessesPart) || docker.FindFallbackHost(s, place.Guest) != nil {
+		return blockdevices.VMMounts{}
+	}
+	pids := containerPIDs(h, func(s services.Service) bool { return len(s.Container.Mounts) > 0 })
+	out := runForProcesses(s, place, "mount-devices", append(slices.Collect(maps.Values(pids)), blockdevices.Init))
+	return blockdevices.VMMounts{Layout: blockdevices.Parse(out), PIDs: pids}
+}
+
+// SearchDatabases searches the running containers of root's Docker on a machine. The result is by their IDs.
+func SearchDatabases(s *session.Session, place *docker.DockerPlace, h services.Host) map[string]model.DatabaseSearch {
+	pids := containerPIDs(h, func(s services.Service) bool { return s.Kind == services.Docker && s.User() == "" })
+	if len(pids) == 0 {
+		return nil
+	}
+	roots := slices.Collect(maps.Values(pids))
+	hasAnonymousVolume := func(s services.Service) bool {
+		return s.Container != nil && slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool { return m.Anonymous })
+	}
+	if h.InitPID != 0 && slices.ContainsFunc(h.Services, hasAnonymousVolume) {
+		roots = append(roots, h.InitPID)
+	}
+	if place = docker.WithFallback(s, place); place.Kind() == "lxc" { // whose PIDs are those of its node
+		if place.Reach() != nil {
+			return nil
+		}
+		place = docker.NewDockerHost(place.Entry)
+	}
+	files, found := appfiles.DatabaseFiles(runForProcesses(s, place, "database-files", roots)), map[string]model.DatabaseSearch{}
+	for id, pid := range pids {
+		found[id] = model.DatabaseSearch{InLayer: files[pid], OnMachine: files[h.InitPID]}
+	}
+	return found
+}

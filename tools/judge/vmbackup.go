@@ -1,0 +1,78 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/model"
+	"pvelens/tools/parse"
+	"pvelens/tools/parse/blockdevices"
+	"pvelens/tools/show"
+)
+
+// onVM leaves the verdict open where backups contain the disks of a path. own are the mounts of [blockdevices.VMMounts.At].
+func (g GuestFiles) onVM(b *model.MountBackup, own []blockdevices.Mount) (verdict, reason string) {
+	in, out := model.InBackups("qemu", g.Config.Current)
+	var trace model.DiskTrace
+	if own != nil {
+		trace = model.TraceToDisks(own[0], g.VM.Layout, g.Config.Current)
+	}
+	skipped := show.Only(trace.Keys, func(key string) bool { return slices.Contains(out, key) })
+	switch {
+	case trace.Outside != "":
+		b.Cause = model.ExcludedShare
+		return model.BackupNo, "it is on " + trace.Outside + ", which vzdump skips"
+	case len(in)+len(out) == 0:
+		return model.BackupUnknown, "the VM has no disk"
+	case len(in) == 0:
+		b.Cause = model.ExcludedByChoice
+		return model.BackupNo, "backup=0 excludes every disk of the VM: " + strings.Join(out, ", ")
+	case skipped != nil:
+		b.GuestVolume, b.Cause = skipped[0], model.ExcludedByChoice
+		return model.BackupNo, "it is on " + strings.Join(skipped, ", ") + ", which backup=0 excludes"
+	case trace.Keys != nil:
+		in = trace.Keys
+	case len(out) > 0:
+		return model.BackupUnknown, "it may be on a disk that is not backed up: " + strings.Join(out, ", ")
+	}
+	b.GuestVolume = strings.Join(in, ",")
+	if d := model.Find(g.Config.Current.Disks, func(d parse.GuestDisk) bool { return show.Clean(d.Key) == b.GuestVolume }); d != nil {
+		b.GuestSource = show.Clean(cmp.Or(d.Volume, d.Source))
+	}
+	return "", ""
+}
+
+// untraced says why a path in a VM is not proven to be in the newest backup, although its disks are backed up, or is "".
+func (g GuestFiles) untraced(b *model.MountBackup, own []blockdevices.Mount) string {
+	const backedUp = "the VM's disks are backed up, but "
+	switch {
+	case g.isWholeDisk:
+		return g.notInNewest([]string{b.GuestVolume})
+	case own == nil && g.VM.Mounts == nil:
+		return backedUp + "its mounts were not read; the path may be on a network filesystem"
+	case own == nil:
+		return backedUp + "no running container shows where the path leads"
+	}
+	if trace := model.TraceToDisks(own[0], g.VM.Layout, g.Config.Current); trace.Keys == nil && !trace.OnAnyOwnDisk {
+		return backedUp + "its filesystem (" + show.ID(own[0].Type) + ") could not be traced to one of them"
+	}
+	for _, below := range own[1:] {
+		if below.Device != own[0].Device {
+			return "another filesystem is mounted at " + show.ID(below.Target) + " and may not be backed up"
+		}
+	}
+	return g.notInNewest(strings.Split(b.GuestVolume, ","))
+}
+
+// notInNewest is "" if the newest backup of a VM is known to have some of its disks.
+func (g GuestFiles) notInNewest(keys []string) string {
+	in, out := model.InBackups("qemu", g.Config.Current)
+	for _, key := range keys {
+		isOnlyDisk := len(in)+len(out) == 1
+		if slices.Contains(g.Backup.PendingVolumes, key) || !g.Backup.Held[key] && !isOnlyDisk {
+			return "the log of the newest backup does not show that it includes " + key
+		}
+	}
+	return ""
+}

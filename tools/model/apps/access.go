@@ -1,0 +1,101 @@
+package apps
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/model/servicelist"
+	"pvelens/tools/model/services"
+	"pvelens/tools/parse/routes"
+	"pvelens/tools/show"
+)
+
+// An Access says how an application is reached from other machines.
+type Access string
+
+// The values of [Access].
+const (
+	OnlyProxy   Access = "proxy"
+	ProxyAndLAN Access = "proxy_and_lan"
+	OnlyLAN     Access = "lan"
+	// Restricted has a port to which the firewall admits only some sources, such as the proxy.
+	Restricted Access = "restricted"
+	// Closed has no port that another machine can reach.
+	Closed        Access = "closed"
+	UnknownAccess Access = "unknown"
+)
+
+// Text is the access for people.
+func (a Access) Text() string {
+	return cmp.Or(map[Access]string{OnlyProxy: "proxy only", ProxyAndLAN: "proxy and LAN", OnlyLAN: "LAN"}[a], string(a))
+}
+
+// A Machine is a host with the rows that its services have in a list.
+type Machine struct {
+	services.Host
+	rows map[serviceKey][]servicelist.Row
+}
+
+type serviceKey struct {
+	kind services.Kind
+	name string
+}
+
+// MachineOf takes a host with its sites, and with the reach of its ports.
+func MachineOf(h services.Host) Machine {
+	m := Machine{Host: h, rows: map[serviceKey][]servicelist.Row{}}
+	for _, row := range servicelist.Rows([]services.Host{h}, servicelist.Query{}) {
+		key := serviceKey{row.Kind, row.Name}
+		m.rows[key] = append(m.rows[key], row)
+	}
+	return m
+}
+
+func (m Machine) rowsOf(s services.Service) []servicelist.Row {
+	return m.rows[serviceKey{s.Kind, s.Name}]
+}
+
+// site returns the first URL that a proxy sends to a service, or "".
+func (m Machine) site(s services.Service) string {
+	return cmp.Or(slices.Concat(show.Each(m.rowsOf(s), func(r servicelist.Row) []string { return r.URLs })...)...)
+}
+
+// link prefers a proxy's own interface to the ports on which it serves the sites of others.
+func (m Machine) link(s services.Service) string {
+	rows := m.rowsOf(s)
+	if slices.Contains(m.Proxies, s.Unit) {
+		rows = show.ProblemsFirst(rows, func(r servicelist.Row) bool { return !slices.Contains(services.WebPorts, r.Port) })
+	}
+	return cmp.Or(show.Each(rows, func(r servicelist.Row) string { return r.Link })...)
+}
+
+// URL returns the address of a service behind a proxy, or else its own, or "".
+func (m Machine) URL(s services.Service) string { return cmp.Or(m.site(s), m.link(s)) }
+
+// isProxied is false for a web server that only serves a site of its own configuration.
+func (m Machine) isProxied(s services.Service) bool {
+	return slices.ContainsFunc(m.Sites[s.Unit], func(site services.Site) bool {
+		return !site.Forwarded && !slices.ContainsFunc(m.Routes, func(r routes.Route) bool { return r.Proxy == s.Unit && r.Site == site.Site })
+	})
+}
+
+// SetAddress gives an application the URL and access of its services. Of those, the first is preferred.
+func (m Machine) SetAddress(a *App, own []services.Service) {
+	a.URL = cmp.Or(slices.Concat(show.Each(own, m.site), show.Each(own, m.link))...)
+	running := show.Only(own, func(s services.Service) bool { return s.State == services.Running })
+	rows := slices.Concat(show.Each(running, m.rowsOf)...)
+	has := func(reach services.Reach) bool {
+		return slices.ContainsFunc(rows, func(r servicelist.Row) bool { return r.Reach == reach })
+	}
+	switch isProxied := slices.ContainsFunc(own, m.isProxied); {
+	case running == nil:
+	case has(services.LAN):
+		a.Access = show.Either(isProxied, ProxyAndLAN, OnlyLAN)
+	case has(services.ReachUnknown), !m.Has(services.PortsPart):
+		a.Access = UnknownAccess
+	case has(services.Restricted):
+		a.Access = Restricted
+	default:
+		a.Access = show.Either(isProxied, OnlyProxy, Closed)
+	}
+}
