@@ -27,16 +27,16 @@ func TestOnlyDatabasesThatWouldBeLostAreLoose(t *testing.T) {
 		found       DatabaseSearch
 		want        string
 	}{
-		{"in the layer", "linkding", nil, DatabaseSearch{InLayer: written("/data/db.sqlite3")}, "[{/data/db.sqlite3 /data }]"},
+		{"in the layer", "linkding", nil, DatabaseSearch{InLayer: written("/data/db.sqlite3")}, "[{/data/db.sqlite3 /data  }]"},
 		{"shipped with the image", "app", nil, DatabaseSearch{InLayer: []appfiles.File{{Path: "/a.db", Bytes: 1, ModifiedAt: created.Add(-time.Hour)}}}, "[]"},
 		{"a cache", "app", nil, DatabaseSearch{InLayer: written("/app/imagecache.db")}, "[]"},
 		{"temporary", "app", nil, DatabaseSearch{InLayer: written("/app/tmp/a.db")}, "[]"},
 		{"a mounted file", "app", mounts{bind("/opt/a.db", "/a.db")}, DatabaseSearch{InLayer: written("/a.db")}, "[]"},
 		{"a server", "postgres:17", mounts{anonymous("/var/lib/postgresql/data"), bind("/etc/localtime", "/tz")}, DatabaseSearch{},
-			"[{/var/lib/postgresql/data /var/lib/postgresql/data ab}]"},
+			"[{/var/lib/postgresql/data /var/lib/postgresql/data ab /var/lib/docker/volumes/ab/_data}]"},
 		{"a server that may write elsewhere", "postgres:17", mounts{anonymous("/var/lib/postgresql/data"), bind("/opt/pg", "/pg")}, DatabaseSearch{}, "[]"},
 		{"a mount at the path of an older version", "postgres:18", mounts{anonymous("/var/lib/postgresql"), bind("/opt/pg", "/var/lib/postgresql/data")},
-			DatabaseSearch{OnMachine: written("/var/lib/docker/volumes/ab/_data/18/docker/PG_VERSION")}, "[{/var/lib/postgresql/18/docker /var/lib/postgresql ab}]"},
+			DatabaseSearch{OnMachine: written("/var/lib/docker/volumes/ab/_data/18/docker/PG_VERSION")}, "[{/var/lib/postgresql/18/docker /var/lib/postgresql ab /var/lib/docker/volumes/ab/_data}]"},
 		{"Redis", "redis:7", mounts{anonymous("/data")}, DatabaseSearch{}, "[]"},
 		{"MongoDB's settings", "mongo:7", mounts{anonymous("/data/configdb"), bind("/opt/db", "/data/db")}, DatabaseSearch{}, "[]"},
 		{"another container's volume", "app", mounts{anonymous("/data")}, DatabaseSearch{OnMachine: written("/var/lib/docker/volumes/cd/_data/a.db")}, "[]"},

@@ -19,7 +19,7 @@ import (
 )
 
 // A report asks the nodes nothing twice, and beside what an audit asks only who has
-// which address and DNS server, the sites, the Compose files, the nodes' usage history, and their sensors, serial numbers and ISO images.
+// which address and DNS server, the sites, the Compose files, the applications, the nodes' usage history, and their sensors, serial numbers and ISO images.
 func TestReportCostsAnAudit(t *testing.T) {
 	asked := func(tool toolkit.Tool) map[string]int {
 		env := collecttest.Replay(t, fixtures.Homelab(), fixtures.Options{})
@@ -34,6 +34,12 @@ func TestReportCostsAnAudit(t *testing.T) {
 		}
 		return forms
 	}
+	// The most that a node is asked for the applications of its guests.
+	forApplications := map[string]int{
+		"lxc-automounts": 7, "lxc-script-versions": 7, "lxc-program-owner": 2, "lxc-package-versions": 2, "lxc-mountinfo": 3,
+		"lxc-docker-image-inspect": 2, "host-database-files": 3,
+		"qemu-docker-image-inspect": 1, "qemu-mount-devices": 1, "qemu-database-files": 1,
+	}
 	audit := asked(harness.Tool("config_audit"))
 	for form, times := range asked(homelab.ReportTool) {
 		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history", " lxc-resolvers"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
@@ -45,6 +51,9 @@ func TestReportCostsAnAudit(t *testing.T) {
 		most := max(audit[form], len(purposes))
 		if strings.HasSuffix(form, "-compose-files") || strings.HasSuffix(form, "-docker-objects") { // once in each Docker guest
 			most = audit[strings.NewReplacer("compose-files", "docker-ps", "docker-objects", "docker-ps").Replace(form)]
+		}
+		if perGuest := forApplications[form[len("pve1 "):]]; perGuest > 0 {
+			most = max(most, perGuest)
 		}
 		if times > most {
 			t.Errorf("%s was asked %d times, in an audit %d times", form, times, audit[form])

@@ -47,7 +47,7 @@ var (
 
 	writingFlags = regexp.MustCompile(`O_WRONLY|O_RDWR|O_CREAT`)
 	notAFile     = regexp.MustCompile(`^((pipe|socket|anon_inode|/memfd):|/dev/(null|fuse)$)`)
-	readingIoctl = regexp.MustCompile(`^(TCGETS2?|TIOCG\w+|SIOCG\w+|FIONREAD|FIONBIO|FIOCLEX|FS_IOC_(FS)?GET\w+)$`)
+	readingIoctl = regexp.MustCompile(`^(TCGETS2?|TIOCG\w+|SIOCG\w+|FIONREAD|FIONBIO|FIOCLEX|FS_IOC_FIEMAP|FS_IOC_(FS)?GET\w+)$`)
 	// ip pads its requests with zeros, and iptables sends an empty batch. In another network
 	// namespace, strace prints RTM_GETLINK, RTM_GETADDR and the GET messages of nftables as numbers.
 	readingMessage = regexp.MustCompile(`_GET|^(0|0x12|0x16|0xa0[147a]|0xa10|0xb00) |^NFNL_MSG_BATCH_(BEGIN|END)$`)
