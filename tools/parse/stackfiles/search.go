@@ -127,7 +127,7 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 	s := Search{IsComplete: !complaints.ofSearch, IsDenied: complaints.isDenied, Unsearched: slices.Collect(maps.Keys(out.stops))}
 	entered := out.enteredDirectories()
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
-		if mount == startOf(mount) || entered[mount] {
+		if isBound := entered[mount] && out.mounts[mount] == out.mounts["/"]; isBound || mount == startOf(mount) {
 			continue
 		}
 		s.Unsearched = append(s.Unsearched, mount)
