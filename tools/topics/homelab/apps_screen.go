@@ -77,7 +77,11 @@ func (l *appList) dataTable() show.Table {
 	}
 	t := column.Table("Data", rows, column.List[row]{{Name: "app", Value: func(r row) string { return r.app }}, {Name: "path"}, {Name: "in_backup"}})
 	for reason, same := range show.Groups(rows, func(r row) string { return r.Reason }) {
-		t = t.Noted(show.If(reason != "", show.Few(show.Each(same, func(r row) string { return show.ID(r.Path) }))+": "+reason+"."))
+		var paths []string
+		for _, r := range same {
+			paths = show.AppendOnce(paths, show.ID(r.Path))
+		}
+		t = t.Noted(show.If(reason != "", show.Few(paths)+": "+reason+"."))
 	}
 	return t
 }
