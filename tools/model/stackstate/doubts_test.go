@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
@@ -149,6 +150,26 @@ func TestAnUnreadSymlinkOfAFileThatNeverRan(t *testing.T) {
 		f := m.facts()
 		if d := f.Naming(f.Stacks()).Doubts; d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt {
 			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
+
+func TestTakingAStackDownKeepsTheDoubtOfAnUnappliedEdit(t *testing.T) {
+	for name, c := range map[string]struct {
+		modifiedAt time.Time
+		hostname   string
+		want       DoubtCause
+	}{
+		"applied":                        {written, "", NoDoubt},
+		"edited before it was last seen": {created.Add(time.Hour), "", ValueNotRead},
+		"last seen as a copy":            {written, "0123456789ab", ValueNotRead},
+	} {
+		m := newShop()
+		m.file(shopFile).Ports.Coverage, m.file(shopFile).ModifiedAt = stackfiles.PartlyRead, c.modifiedAt
+		m.containers[0].Hostname = c.hostname
+		m.down("shop")
+		if got := m.shop().PortDoubt.Cause; got != c.want {
+			t.Errorf("%s: got the cause %d, want %d", name, got, c.want)
 		}
 	}
 }

@@ -215,7 +215,7 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	hasService := func(name string) bool {
 		return seen.Members == nil || slices.ContainsFunc(seen.Members, func(m Member) bool { return m.Service == name })
 	}
-	isEdited := seen.Members == nil || lastEdit(inputs).After(seen.LastSeen)
+	isEdited := seen.Members == nil || lastEdit(inputs).After(seen.AppliedAt)
 	s.inputs = inputs
 	s.Doubts = f.doubtsAbout(inputs, isEdited, idleValues(inputs, hasService), len(s.Addresses) > 0)
 	if s.AddressDoubt.Cause == ValueNotRead && s.AddressScope == DockerLANs { // its network may have gone with it

@@ -16,6 +16,8 @@ import (
 type Seen struct {
 	Name     string    `json:"name"`
 	LastSeen time.Time `json:"last_seen"`
+	// AppliedAt is when Compose made its oldest container, so a later edit may never have run. It is zero if that is not known.
+	AppliedAt time.Time `json:"applied_at,omitzero"`
 	// Directory and Files are paths on the machine, unless HasManagerPaths is set.
 	Directory       string   `json:"directory"`
 	Files           []string `json:"files,omitempty"`
@@ -73,9 +75,16 @@ func seenOf(name string, members []model.Container, now time.Time) Seen {
 	newest := slices.MaxFunc(members, func(a, b model.Container) int { return createdAt(a).Compare(createdAt(b)) })
 	beside := show.Only(members, func(c model.Container) bool { return c.WorkingDir == newest.WorkingDir })
 	return Seen{
-		Name: name, LastSeen: now, Directory: model.CleanPath(newest.WorkingDir), Files: filesOf(beside),
+		Name: name, LastSeen: now, AppliedAt: appliedAt(members), Directory: model.CleanPath(newest.WorkingDir), Files: filesOf(beside),
 		EnvFiles: envFilesOf(beside), HasManagerPaths: newest.HasManagerPaths, Members: show.Each(members, memberOf),
 	}
+}
+
+func appliedAt(members []model.Container) time.Time {
+	if slices.ContainsFunc(members, Facts{Containers: members}.isCopy) {
+		return time.Time{}
+	}
+	return createdAt(slices.MinFunc(members, byCreation))
 }
 
 func memberOf(c model.Container) Member {
