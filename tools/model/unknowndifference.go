@@ -21,7 +21,7 @@ type FileVerdict struct {
 	Unknown *UnknownDifference `json:"differs_unknown,omitempty"`
 	// MissingFiles are those in its containers' labels that certainly no longer exist.
 	MissingFiles []string `json:"missing_files,omitempty"`
-	// Preview shows what applying a newer file would do, or whether the containers that Compose has kept are current.
+	// Preview shows what applying a newer file would do, or whether kept or copied containers are current.
 	// It is for a shell on the stack's machine.
 	Preview string `json:"preview_command,omitempty" verbatim:"true"`
 	// PreviewNote is set if an edit of an env file may have replaced the files that Preview names.

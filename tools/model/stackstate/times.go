@@ -56,7 +56,7 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 			c.unknown(model.UnknownAfterRun, "")
 		}
 	}
-	if isEdited || c.Unknown != nil && c.Unknown.Cause == model.UnknownAfterRun {
+	if isEdited || c.Unknown != nil && (c.Unknown.Cause == model.UnknownAfterRun || c.Unknown.Cause == model.UnknownByCopy) {
 		c.preview(inputs, newest, beside)
 	}
 }

@@ -115,7 +115,7 @@ func TestTimesDecide(t *testing.T) {
 		m := newUsualShop()
 		c.change(m)
 		s := m.shop()
-		if got := timeVerdict(s); got != c.want || (s.Preview != "") != (strings.HasPrefix(got, "newer") || got == string(model.UnknownAfterRun)) {
+		if got := timeVerdict(s); got != c.want || (s.Preview != "") != (strings.HasPrefix(got, "newer") || got == "compose_ran_since" || got == "container_copied") {
 			t.Errorf("%s: %q, want %q; preview %q", name, got, c.want, s.Preview)
 		}
 	}
