@@ -124,13 +124,15 @@ func (m *appMachine) addWithOwnData(app apps.App) {
 
 func (m *appMachine) addContainers(kind apps.Kind, name string, items []*topology.Item) {
 	containers := m.builder.containersOf(items)
-	members := m.MainFirst(name, show.Each(items, func(item *topology.Item) services.Service { return *m.builder.services[item.ID] }))
+	all := show.Each(items, func(item *topology.Item) services.Service { return *m.builder.services[item.ID] })
+	members := m.MainFirst(name, all)
 	app := apps.App{Name: name, Kind: kind, Where: m.place.Place.Where, State: string(members[0].State), InBackup: apps.WithoutVolumes}
 	if kind == apps.Stack {
 		app.State = description.StackOf(name, containers).Condition()
 	} else if items[0].State == topology.Degraded {
 		app.State = parse.HealthUnhealthy
 	}
+	app.PartNames = slices.Concat(show.Each(all, apps.NamesOf)...)
 	if apps.HasRival(name, members) {
 		app.Main = cmp.Or(members[0].Container.Service, members[0].Name)
 	}

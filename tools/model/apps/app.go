@@ -31,6 +31,8 @@ type App struct {
 	Data     []Data `json:"data,omitempty"`
 
 	BackupAgeS *int64 `json:"-"`
+	// PartNames are those of its containers, their services and their images.
+	PartNames []string `json:"-"`
 }
 
 // A Part is a container that people open beside the main one, as Radarr is in a stack named media.

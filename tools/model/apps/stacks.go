@@ -48,7 +48,8 @@ func Front(members []services.Service) []services.Service {
 // HasRival reports whether another of [Machine.MainFirst] could as well be the application, as in a stack named media.
 func HasRival(stack string, members []services.Service) bool {
 	main := members[0]
-	return !hasStackName(main, stack) && slices.ContainsFunc(members[1:], func(s services.Service) bool {
-		return !s.IsWebServer() && imageName(s) != imageName(main)
-	})
+	return !hasStackName(main, stack) && slices.ContainsFunc(members[1:], func(s services.Service) bool { return imageName(s) != imageName(main) })
 }
+
+// NamesOf returns what an owner may call a container.
+func NamesOf(s services.Service) []string { return []string{s.Name, s.Container.Service, imageName(s)} }

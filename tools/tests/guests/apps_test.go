@@ -84,3 +84,14 @@ func TestOtherCommandsKnowTheVersionsOfScripts(t *testing.T) {
 		}
 	}
 }
+
+func TestAStackIsFoundByAContainerOrItsImage(t *testing.T) {
+	g := harness.BehindNginx()
+	g.Add(harness.Container{Name: "front", Image: "httpd:2.4.1", Network: "edge", Sockets: "*:80", Exposed: 80, Project: "tools"})
+	g.Add(harness.Container{Name: "manager", Image: "portainer/portainer-ce:2.33.1", Network: "edge", Sockets: "*:9000", Exposed: 9000, Project: "tools"})
+	for _, name := range []string{"front", "portainer"} {
+		if got := listApps(t, harness.ScenarioEnv(t, g.Scenario(t)), name).Items; len(got) != 1 || got[0].Name != "tools" || got[0].Main != "manager" {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}

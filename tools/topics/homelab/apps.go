@@ -29,7 +29,7 @@ import (
 
 type appsIn struct {
 	toolkit.Common
-	App string `json:"app,omitempty" help:"only those with this text in their name or their guest's" pos:"true"`
+	App string `json:"app,omitempty" help:"only those with this text in their name, or that of their guest, container or image" pos:"true"`
 	toolkit.PagedForPeople
 }
 
@@ -147,7 +147,7 @@ func appsNamed(all []apps.App, name string) []apps.App {
 		return exact
 	}
 	return show.Only(all, func(a apps.App) bool {
-		names := append(show.Each(a.Others, func(p apps.Part) string { return p.Name }), a.Name, a.Main, a.GuestName, a.Host)
+		names := append([]string{a.Name, a.GuestName, a.Host}, a.PartNames...)
 		return strings.Contains(strings.ToLower(strings.Join(names, "\n")), strings.ToLower(name)) || a.Guest != 0 && strconv.Itoa(a.Guest) == name
 	})
 }

@@ -29,8 +29,10 @@ var appColumns = column.List[apps.App]{
 	},
 	{
 		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText,
-		Words:   func(a apps.App) []string { return []string{string(a.InBackup), string(a.Risk())} },
-		Choices: strings.Fields("yes partly no unknown no_volumes in_container in_anonymous_volume"),
+		Words: func(a apps.App) []string {
+			return []string{string(a.InBackup), string(a.Risk()), show.If(a.InBackup == apps.NotBackedUp, "none"), show.If(a.Risk() != "", "at risk")}
+		},
+		Choices: strings.Fields("yes partly no none unknown no_volumes in_container in_anonymous_volume"),
 	},
 	{
 		Name: "paths", Placement: column.OnRequest, Partial: true,
