@@ -128,7 +128,6 @@ func (a App) Risk() Risk {
 
 // BackupText is the cell below the header "backup".
 func (a App) BackupText() string {
-	const hour, day = 3600, 86400
 	switch {
 	case a.Risk() != "":
 		return "! at risk"
@@ -140,10 +139,8 @@ func (a App) BackupText() string {
 		return "no volumes"
 	case a.InBackup != BackedUp || a.BackupAgeS == nil:
 		return string(a.InBackup)
-	case *a.BackupAgeS >= hour && *a.BackupAgeS < 2*day:
-		return strconv.FormatInt(*a.BackupAgeS/hour, 10) + "h ago"
 	}
-	return show.Seconds(a.BackupAgeS) + " ago"
+	return show.Elapsed(a.BackupAgeS)
 }
 
 // DataWarning says in a few words why its data could be lost, or is "".
