@@ -40,7 +40,8 @@ var (
 		network-uplink-settings zpool-locked refresh-fails-on-enterprise root-inodes-used-up pre-start-hook-causes vpn-sidecar-restarted
 		network-bad-cable web-page-down lvm-disk-missing-below-a-folder bond-member-without-speed nas-guest-order stacks-in-all-states
 		storage-skipped-after-upgrade pbs-real-wrong-owner pbs-real-empty-index pbs-incoming-backup-failed probes-proxy-hangs
-		probes-container-removed zfs-truenas-pool-full baseline-not-enabled-after-reboot openrc-not-enabled-after-reboot`)
+		probes-container-removed zfs-truenas-pool-full baseline-not-enabled-after-reboot openrc-not-enabled-after-reboot
+		apps-with-loose-databases`)
 )
 
 // guestKinds must show hostile text on every outlet. Otherwise the test would pass if all

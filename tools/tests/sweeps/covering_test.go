@@ -70,6 +70,8 @@ var beyondScenarios = map[string]string{
 	"lxc-compose-mount":      needsFurtherFilesystem,
 	"qemu-compose-mount":     needsFurtherFilesystem,
 
+	"qemu-host-keys": "only init sends it; the tests in init_vmkeys_linux_test.go have it",
+
 	"qemu-journal": "it needs a journalctl without --grep; TestEveryFormHasAUser has one",
 
 	"processes-by-pid":    needsFlood,
