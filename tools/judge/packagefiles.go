@@ -34,13 +34,22 @@ func init() {
 func checkPackageFiles(t *Target) []*Finding {
 	var findings []*Finding
 	reported := map[string]bool{}
-	for _, file := range webFilesSource.Get(t) {
+	scripts, reinstall := webFilesSource.Get(t), []string{"apt", "reinstall"}
+	for _, file := range scripts {
+		reinstall = show.AppendOnce(reinstall, operand(file.Package))
+	}
+	for i, file := range scripts {
 		reported[file.Path] = true
 		f := t.Judge.Find("PACKAGE_FILE_DAMAGED", "", t.Subject, "the web interface cannot load, because "+describeFile(file)).givingReason()
-		f.keyed(file.Path).explains(webScriptsCause(t)).mayFollowFrom(servicesCause(t.Subject)).remedy(Remedy{
-			Advice:       "Reinstall its package.",
+		if i == 0 { // so that all are one problem
+			f.explains(webScriptsCause(t))
+		} else {
+			f.causedBy(webScriptsCause(t))
+		}
+		f.keyed(file.Path).mayFollowFrom(servicesCause(t.Subject)).remedy(Remedy{
+			Advice:       show.Either(len(scripts) == 1, "Reinstall its package.", "Reinstall the packages of the scripts."),
 			Precondition: "First remove any hook in /etc/apt/apt.conf.d that patches it.",
-			Commands:     []Command{onNode("apt", "reinstall", operand(file.Package)).interactive()},
+			Commands:     []Command{onNode(reinstall...).interactive()},
 		})
 		findings = append(findings, f)
 	}
