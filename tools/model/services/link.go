@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/show"
 )
 
 // The default ports of web interfaces that are common in homelabs.
@@ -19,6 +20,9 @@ var (
 		9000, 9090, 9091, 9093, 9117, 9696, 10086, 13378, 19999, 32400,
 	}
 )
+
+// backendWebPorts are those of the web interfaces of InfluxDB, RabbitMQ and EMQX.
+var backendWebPorts = []uint16{8086, 15672, 18083}
 
 // otherPorts are those of databases, brokers and streams, which a web server may forward.
 var otherPorts = []uint16{1433, 1883, 1935, 2019, 3306, 4222, 5432, 5672, 6379, 8554, 8883, 9092, 11211, 25565, 27017}
@@ -56,10 +60,10 @@ func (h Host) Link(s Service, p Port) string {
 
 // scheme prefers a container's inner port, because the published number is the owner's choice.
 func (s Service) scheme(p Port) string {
-	if s.runsOnly(backends) {
-		return ""
-	}
 	inner := s.innerPort(p)
+	if s.runsOnly(backends) {
+		return show.If(slices.Contains(backendWebPorts, inner), "http")
+	}
 	for _, number := range []uint16{inner, p.Number} {
 		switch {
 		case slices.Contains(httpsPorts, number):

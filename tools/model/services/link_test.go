@@ -29,6 +29,7 @@ func TestOnlyReachableWebPortsGetLinks(t *testing.T) {
 		{what: "a web server that forwards a database", programs: "nginx", port: 5432},
 		{what: "a web server that forwards mail", programs: "nginx", port: 993},
 		{what: "a database on a web port", programs: "postgres", port: 8080},
+		{what: "a database's own web interface", programs: "influxd", port: 8086, want: "http://192.168.1.5:8086"},
 		{what: "a broker on a web port", programs: "mosquitto tini", port: 8080},
 		{what: "FastCGI", programs: "php-fpm8.4", port: 9000},
 		{what: "an application with its database", programs: "java mongod", port: 8443, want: "https://192.168.1.5:8443"},
