@@ -21,7 +21,7 @@ var appColumns = column.List[apps.App]{
 	},
 	{Name: "kind", Also: "type", Placement: column.OnRequest, Choices: strings.Fields("stack container service guest")},
 	{Name: "state", Also: "status", Placement: column.Always, Known: func(a apps.App) bool { return a.State != model.Unknown }},
-	{Name: "version", Placement: column.Key, Partial: true},
+	{Name: "version", Placement: column.Key, Partial: true, Whole: true},
 	{Name: "url", Placement: column.Always, Partial: true},
 	{
 		Name: "access", Also: "reach", Value: func(a apps.App) string { return a.Access.Text() },
