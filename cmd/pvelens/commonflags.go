@@ -24,6 +24,7 @@ var flagSpellings = []struct {
 	{name: "status", targets: []string{"state"}},
 	{name: "sort", targets: []string{"by"}, preferred: true},
 	{name: "sort-by", targets: []string{"by"}},
+	{name: "columns", targets: []string{"fields"}},
 	{name: "tail", letter: "n", targets: []string{"lines", "limit", "count"}},
 }
 
@@ -32,7 +33,7 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 	flags := c.Flags()
 	for _, s := range flagSpellings {
 		i := slices.IndexFunc(s.targets, func(name string) bool { return paramOf(c, name) != nil })
-		if i < 0 || flags.Lookup(s.name) != nil {
+		if i < 0 || flags.Lookup(s.name) != nil || s.name == "columns" && hasColumns(c) {
 			continue
 		}
 		target, p := flags.Lookup(s.targets[i]), *paramOf(c, s.targets[i])

@@ -125,7 +125,7 @@ func flagsOf(c *cobra.Command) (flags []*pflag.Flag) {
 }
 
 // flagSynonyms pairs flags that mean the same in different commands.
-var flagSynonyms = map[string]string{"before": "until", "columns": "fields", "from": "since", "last": "since"}
+var flagSynonyms = map[string]string{"before": "until", "from": "since", "last": "since"}
 
 // badFlag explains a flag that cannot be used, and suggests a command.
 func (a *app) badFlag(c *cobra.Command, err error) error {

@@ -181,10 +181,11 @@ func TestTopContainersLeavesOutServices(t *testing.T) {
 	}
 }
 
-func TestAListWithoutColumnsOffersFields(t *testing.T) {
+func TestAListWithOnlyFieldsTakesThemAsColumns(t *testing.T) {
 	t.Parallel()
-	if _, _, errs := onDemo(t, "services --columns name,port"); !strings.Contains(errs, "services --fields name,port`") {
-		t.Error(errs)
+	_, want, _ := onDemo(t, "services --fields name,port")
+	if _, got, errs := onDemo(t, "services --columns name,port"); got != want || !strings.HasPrefix(got, "NAME") {
+		t.Errorf("%s%s\nwant:\n%s", errs, got, want)
 	}
 }
 
