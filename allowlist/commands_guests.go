@@ -395,6 +395,27 @@ var guestCommands = []Form{
 		output: filteredFiles,
 	},
 	{
+		// find follows no symlink below its operand, enters only the listed directories, and stops
+		// at each mount point. %H is the operand, so no name from a container is printed.
+		ID:      "lxc-runtime-traces",
+		Why:     "Containers in which a runtime may be installed",
+		Reveals: "Whether a file is named after Docker or Podman; the devices of some system directories",
+		Argv: argv{
+			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "4", "-xdev",
+			"-regextype", "posix-extended",
+			"-name", "*ocker*", "-printf", `trace %H\n`, "-prune",
+			"-o", "-name", "podman*", "-printf", `trace %H\n`, "-prune",
+			"-o", "-name", "containers", "-printf", `trace %H\n`, "-prune",
+			"-o", "-name", "ContainerManager", "-printf", `trace %H\n`, "-prune",
+			"-o", "-type", "f",
+			"-o", "-regex", programDirectoryPattern, "-printf", `%y%D %p\n`, "-o", "-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Peeks, Since: 13,
+		Limit: 5, Cap: mib, exits: search,
+		output: report,
+	},
+	{
 		ID:      "lxc-programs",
 		Why:     "Installed but stopped runtimes in a container",
 		Reveals: "Which of these Docker and Podman paths exist",

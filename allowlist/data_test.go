@@ -349,7 +349,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if (strings.HasSuffix(f.ID, "-workloads") || strings.HasSuffix(f.ID, "-mount-owners")) && slices.Contains(f.Argv, "-xdev") {
 			mounts = false // find starts in directories that a running system has mounted, and stops at each mount point
 		}
-		if strings.HasSuffix(f.ID, "-database-files") && slices.Contains(f.Argv, "-xdev") {
+		if (strings.HasSuffix(f.ID, "-database-files") || f.ID == "lxc-runtime-traces") && slices.Contains(f.Argv, "-xdev") {
 			mounts = false // find stops at each mount point
 		}
 		if strings.HasSuffix(f.ID, "-directories") && slices.Contains(f.Argv, "-fstype") {

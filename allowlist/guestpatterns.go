@@ -44,6 +44,10 @@ const unitWants = `(etc/systemd/system|run/systemd/generator(\.late)?)/(multi-us
 const unitDirectoryPattern = containerRoot + `(etc(/systemd(/system)?)?|` + unitWants +
 	`|run(/systemd(/units|/generator(\.late)?)?)?)?`
 
+// programDirectoryPattern matches the directories in which lxc-programs looks, except /run.
+const programDirectoryPattern = containerRoot + `(usr(/s?bin|/local(/bin)?)?` +
+	`|etc(/systemd(/system)?|/init\.d)?|var(/snap|/packages|/lib)?)?`
+
 // openRCStatePattern matches the entries whose names and times give the states of OpenRC
 // services. rc-status is no alternative: it can rebuild the dependency cache, which runs every
 // init script, and even rc-status --crashed creates missing state directories.

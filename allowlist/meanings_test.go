@@ -27,10 +27,11 @@ var pathMeanings = map[string]string{
 		"`/home`, `/var/home` or `/var/lib`, or a generated service or Podman's `alive` below `/run/user`",
 	podmanDirectories: "a directory that leads to the files of the next rule",
 
-	unitLinkPattern:        "systemd's record, below `/etc/systemd` or `/run/systemd`, that a service is enabled or active",
-	unitDirectoryPattern:   "a directory that leads to systemd's records",
-	openRCStatePattern:     "OpenRC's record of a service or runlevel in `/etc/init.d`, `/etc/runlevels`, `/run/openrc` or `/sys/fs/cgroup`",
-	openRCDirectoryPattern: "a directory that leads to OpenRC's records",
+	programDirectoryPattern: "a directory in which `lxc-programs` looks",
+	unitLinkPattern:         "systemd's record, below `/etc/systemd` or `/run/systemd`, that a service is enabled or active",
+	unitDirectoryPattern:    "a directory that leads to systemd's records",
+	openRCStatePattern:      "OpenRC's record of a service or runlevel in `/etc/init.d`, `/etc/runlevels`, `/run/openrc` or `/sys/fs/cgroup`",
+	openRCDirectoryPattern:  "a directory that leads to OpenRC's records",
 
 	routeEntries:     proxyPlaces,
 	configEntries:    "among the files of the rules below, the directories that lead to them and the entries of Traefik's directories",
@@ -208,7 +209,7 @@ func init() {
 
 // directiveMeanings says what the directives of find's -printf and stat's -c print.
 var directiveMeanings = map[string]string{
-	"find %p": "path", "find %f": "name", "find %P": "path", "find %l": "link target", "find %y": "type", "find %s": "size",
+	"find %p": "path", "find %H": "starting point", "find %f": "name", "find %P": "path", "find %l": "link target", "find %y": "type", "find %s": "size",
 	"find %m": "mode", "find %U": "owner's ID", "find %u": "owner's name",
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",

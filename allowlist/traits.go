@@ -60,7 +60,8 @@ var traits = map[Trait]argv{
 
 	Dispensable: {
 		"qemu-docker-survey", // it only saves a round, and its parts are sent instead
+		"lxc-runtime-traces", // it only saves two commands for each container
 		"vmid-rules",         // its reader says what is unknown without it
 	},
-	ShowsNoClaims: {"qemu-docker-survey", "vmid-rules", "lxc-unit-links"},
+	ShowsNoClaims: {"qemu-docker-survey", "vmid-rules", "lxc-unit-links", "lxc-runtime-traces"},
 }

@@ -14,6 +14,9 @@ func readPrograms(s *session.Session, p *DockerPlace) (parse.Programs, error) {
 	case "host":
 		return session.Hear(s, p.Entry, "host-programs", parse.RuntimePrograms)
 	case "lxc":
+		if lxc.LacksRuntimes(s, p.Machine) {
+			return parse.Programs{}, nil
+		}
 		if err := lxc.LookInto(s, p.Machine); err != nil {
 			return parse.Programs{}, err
 		}

@@ -68,6 +68,33 @@ func TestUnitLinksStayInTheContainer(t *testing.T) {
 	}
 }
 
+func TestOnlyAContainerThatWasSearchedWholeLacksRuntimes(t *testing.T) {
+	if !testbed.EmptyNode(t) {
+		return
+	}
+	files := map[string]string{
+		"proc/11/root/usr/bin/bash":                                "",
+		"proc/11/root/srv/docker/not-searched":                     "",
+		"proc/11/root/etc/systemd/system/container-getty@.service": "",
+		"proc/12/root/usr/local/bin/dockerd":                       "",
+		"proc/13/root/usr/bin/podman":                              "",
+		"proc/14/root/var/lib/containers/storage/db":               "",
+		"proc/15/root/usr/local":                                   "-> /opt",
+		"proc/16/root/var/snap/docker/current":                     "",
+		"proc/17/root/usr/bin/PLANTED docker\nd1 x":                "",
+	}
+	pids := strings.Fields("11 12 13 14 15 16 17")
+	for _, pid := range pids {
+		files["proc/"+pid+"/root/etc/hostname"] = ""
+	}
+	testbed.Plant(t, files)
+	out := testbed.Send(t, "lxc-runtime-traces", append(pids, "18")...) // that one has ended
+	got, notes, err := parse.WithoutRuntimes(out)
+	if err != nil || notes != nil || len(got) != 1 || !got["11"] || strings.Contains(string(out), "PLANTED") {
+		t.Errorf("%v, %v, %v:\n%s", got, notes, err, out)
+	}
+}
+
 func TestVMOverviewWithRealGrep(t *testing.T) {
 	if !testbed.EmptyNode(t) {
 		return

@@ -264,7 +264,9 @@ func TestNothingIsFreeOnceAGateHasExcludedAnything(t *testing.T) {
 		}
 		for command := range harness.CommandCounts(t, whole.env) {
 			onlyChoosesVMIDs := command == "vmid-rules"
-			if _, answer := ask(command); len(answer.Free) > 0 && !onlyChoosesVMIDs {
+			h, answer := ask(command)
+			isReplaced := command == "lxc-runtime-traces" && harness.CommandCounts(t, h.env)["lxc-programs"] > 0
+			if len(answer.Free) > 0 && !onlyChoosesVMIDs && !isReplaced {
 				t.Errorf("%s: %s is free without %s", tool, answer.Free[0], command)
 			}
 		}
