@@ -78,7 +78,7 @@ func Read(s *session.Session, on string) (*Book, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Ahead("mounts", "addresses", "routes", "neighbours", "named-addresses")
+	s.Ahead("lxc-services", "mounts", "addresses", "routes", "neighbours", "named-addresses")
 	inv, err := collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedCluster|inventory.NeedLive)
 	if err != nil {
 		return nil, err

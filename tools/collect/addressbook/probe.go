@@ -78,7 +78,7 @@ func isCertain(v model.AddressView) bool {
 func (b *Book) askOnce(v model.AddressView) {
 	if !b.observed {
 		_, others := b.heardThere(v)
-		b.askGuests(others, b.observeAfterSearch)
+		b.askGuests(others)
 	}
 }
 
@@ -155,15 +155,15 @@ func (b *Book) learnReply(p *model.AddressProbe, a netip.Addr) {
 
 // askGuests asks running guests, the containers in all that may have some, and the nodes
 // what addresses they have, all at once.
-func (b *Book) askGuests(nics []*networks.DynamicNIC, observe func([]*networks.DynamicNIC)) {
+func (b *Book) askGuests(nics []*networks.DynamicNIC) {
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
 	unsearched := copyPlaces(show.Only(places, func(p *docker.DockerPlace) bool { return p.Place.Type != "lxc" }))
-	docker.Declare(b.s, docker.EarlyInspection, composefiles.SparingSearch)
+	declareEarlyReads(b.s)
 	concurrent.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },
-		func() { observe(guests) },
+		func() { b.observe(guests) },
 		func() { b.readDHCP(unsearched) },
 		func() { b.unchecked(model.AddressView{}) }, // reads the task logs meanwhile
 	)
@@ -204,16 +204,19 @@ func hasAgent(d *networks.DynamicNIC) bool {
 	return d.Place.Type == "qemu" && not == ""
 }
 
-// observeAfterSearch leaves a small node's CPU to the search of a VM, for which further reads wait. Nothing
-// waits for the VM's interfaces, and they still arrive before a silent address's ping has ended.
-func (b *Book) observeAfterSearch(guests []*networks.DynamicNIC) {
-	concurrent.Parallel(guests, func(i int, d *networks.DynamicNIC) {
-		if hasAgent(d) {
-			query := workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, docker.NewDockerPlace(d.Place))}
-			_, _ = query.Runtimes() // ReadContainers reports a failure
-		}
-		b.observe(guests[i : i+1])
+// surveyVMs sends the first request of [Book.askGuests] to each guest agent. It is the slowest, and need not wait for
+// the nodes. It only fills the session's cache.
+func (b *Book) surveyVMs(nics []*networks.DynamicNIC) {
+	declareEarlyReads(b.s)
+	vms := slices.Compact(show.Each(show.Only(nics, hasAgent), func(d *networks.DynamicNIC) *inventory.Place { return d.Place }))
+	concurrent.Parallel(vms[:min(len(vms), networks.MaxObserved)], func(_ int, vm *inventory.Place) {
+		query := workloadread.Query{Session: b.s.Isolated(), Place: docker.WithFallback(b.s, docker.NewDockerPlace(vm))}
+		_, _ = query.Runtimes() // ReadContainers reports a failure
 	})
+}
+
+func declareEarlyReads(s *session.Session) {
+	docker.Declare(s, docker.EarlyInspection, composefiles.SparingSearch)
 }
 
 // observe asks guests what addresses they have.

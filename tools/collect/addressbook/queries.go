@@ -33,7 +33,7 @@ func (b *Book) Check(a netip.Addr) judge.AddressCheck {
 // Observe queries running guests and their containers for their current addresses.
 func (b *Book) Observe() {
 	b.readFromNodes()
-	b.askGuests(b.dynamic, b.observe)
+	b.askGuests(b.dynamic)
 }
 
 // Rows lists the known addresses in the networks, with one row per owner.

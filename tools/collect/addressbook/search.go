@@ -37,7 +37,12 @@ const mostGuesses = 4
 func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count int) (out SearchResult) {
 	defer b.directory.Save()
 	early := b.guess(network, first, last, count)
-	concurrent.Together(func() { early.send(b) }, func() { out = b.search(network, first, last, count, early) })
+	_, unheard := b.heardThere(b.view(network.Addr()))
+	concurrent.Together(
+		func() { early.send(b) },
+		func() { b.surveyVMs(unheard) },
+		func() { out = b.search(network, first, last, count, early) },
+	)
 	return out
 }
 
