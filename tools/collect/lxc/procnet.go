@@ -100,7 +100,11 @@ func readProcesses[T any](s *session.Session, e *session.Entry, id string, parse
 		readShare := func(pids []string) []batches.BatchPart[map[string]T] {
 			return batches.InBatches(pids, session.MaxInits, read, retry)
 		}
-		for _, part := range slices.Concat(concurrent.Each(sharesOf(s, id, slices.Sorted(maps.Keys(vmids))), readShare)...) {
+		shares := [][]string{slices.Sorted(maps.Keys(vmids))}
+		if id == "sockets" || id == "listeners" {
+			shares = sharesOf(s, shares[0])
+		}
+		for _, part := range slices.Concat(concurrent.Each(shares, readShare)...) {
 			if part.Err != nil {
 				vmid := vmids[part.IDs[0]]
 				if len(part.IDs) > 1 || vmid == session.NodeNamespace || !retry(part.Err) {
@@ -127,14 +131,14 @@ func readProcesses[T any](s *session.Session, e *session.Entry, id string, parse
 	return r.byVMID, err
 }
 
-// sharesOf divides the processes of a busy node among commands that run side by side. For each namespace's TCP
+// sharesOf divides the processes of a busy machine among commands that run side by side. For each namespace's TCP
 // table, the kernel walks a hash table that grows with the node's memory, and one grep uses only one core.
 // A recording holds the command once.
-func sharesOf(s *session.Session, command string, pids []string) [][]string {
+func sharesOf[P any](s *session.Session, pids []P) [][]P {
 	const leastShare, mostShares = 10, 4
 	shares := min(len(pids)/leastShare, mostShares)
-	if shares < 2 || command != "sockets" || s.Via != nil || s.Env.Recording != "" {
-		return [][]string{pids}
+	if shares < 2 || s.Via != nil || s.Env.Recording != "" {
+		return [][]P{pids}
 	}
 	return slices.Collect(slices.Chunk(pids, (len(pids)+shares-1)/shares))
 }

@@ -1,10 +1,13 @@
 package lxc
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"sync"
 
 	"pvelens/allowlist"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/session"
@@ -30,21 +33,28 @@ func networksByPID(out []byte) (map[string]*procfs.Network, []parse.Note, error)
 // their Docker host or from the node of their LXC container. A process that has ended is absent.
 func ReadContainerSockets(s *session.Session, e *session.Entry, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	id := show.Either(e.Role == allowlist.Docker, "host-container-sockets", "sockets")
-	return NetworksInBatches(pids, func(values []string) (procfs.Snapshot, error) { return session.Hear(s, e, id, procfs.Parse, values...) })
+	return NetworksInBatches(s, pids, func(values []string) (procfs.Snapshot, error) { return session.Hear(s, e, id, procfs.Parse, values...) })
 }
 
-func NetworksInBatches(pids []procfs.PID, read func(pids []string) (procfs.Snapshot, error)) (map[procfs.PID]*procfs.Network, error) {
+// NetworksInBatches reads the network namespaces of processes side by side. After an error, it returns those that it has.
+func NetworksInBatches(s *session.Session, pids []procfs.PID, read func(pids []string) (procfs.Snapshot, error)) (map[procfs.PID]*procfs.Network, error) {
+	var mu sync.Mutex
 	networks := map[procfs.PID]*procfs.Network{}
-	for batch := range slices.Chunk(pids, session.MaxInits) {
-		snapshot, err := read(show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) }))
-		if err != nil {
-			return networks, err
-		}
-		for _, pid := range batch { // a recording answers with all of its processes
-			if network := snapshot.Networks[pid]; network != nil {
-				networks[pid] = network
+	errs := concurrent.Each(sharesOf(s, pids), func(share []procfs.PID) error {
+		for batch := range slices.Chunk(share, session.MaxInits) {
+			snapshot, err := read(show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) }))
+			if err != nil {
+				return err
 			}
+			mu.Lock()
+			for _, pid := range batch { // a recording answers with all of its processes
+				if network := snapshot.Networks[pid]; network != nil {
+					networks[pid] = network
+				}
+			}
+			mu.Unlock()
 		}
-	}
-	return networks, nil
+		return nil
+	})
+	return networks, cmp.Or(errs...)
 }

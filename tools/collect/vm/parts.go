@@ -23,7 +23,7 @@ func needsOnlyRuntimes(s *session.Session, p *inventory.Place) bool {
 
 // readContainerSockets is [lxc.ReadContainerSockets] for the containers in a VM.
 func readContainerSockets(s *session.Session, p machines.Machine, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-	return lxc.NetworksInBatches(pids, func(values []string) (procfs.Snapshot, error) {
+	return lxc.NetworksInBatches(s, pids, func(values []string) (procfs.Snapshot, error) {
 		out, err := Run(s, p, containerSocketsCommand, slices.Concat([]string{p.Vmid()}, values))
 		if err != nil {
 			return procfs.Snapshot{}, err
