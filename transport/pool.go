@@ -132,6 +132,17 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 	return res, nil
 }
 
+// Connect logs in to a host ahead of its first command, and runs nothing. That command reports any failure.
+func (p *Pool) Connect(ctx context.Context, h *Host) {
+	n, err := p.node(h)
+	if err != nil || p.opt.Answer != nil {
+		return
+	}
+	if cn, err := n.connect(ctx); err == nil {
+		cn.release()
+	}
+}
+
 // misdirected logs the refusal of a command that is meant for another host, and returns its error.
 func (p *Pool) misdirected(ctx context.Context, h *Host, c allowlist.Command, why string) error {
 	line := auditLine(ctx, "refused", h, c.ID())

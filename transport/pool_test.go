@@ -96,6 +96,16 @@ func TestRefusedOpensNoConnection(t *testing.T) {
 	}
 }
 
+func TestTheFirstCommandUsesAnEarlyLogin(t *testing.T) {
+	s := newServer(t).start()
+	p, h := newPool(t), s.hostOf("pve1")
+	p.Connect(t.Context(), h)
+	early := s.conns.total.Load()
+	if _, err := p.Run(t.Context(), h, clock(t)); err != nil || early != 1 || s.conns.total.Load() != 1 {
+		t.Errorf("%d connections before the command and %d after it: %v", early, s.conns.total.Load(), err)
+	}
+}
+
 func TestNothingRunsWithoutAudit(t *testing.T) {
 	s := newServer(t).start()
 	h := s.hostOf("pve1")

@@ -31,6 +31,12 @@ func ReadInventoryIfAny(s *session.Session, n inventory.Need) (*inventory.Invent
 	return inv, nil
 }
 
+// ExpectAllGuests is for a call that will look into every guest. What needs no inventory then begins beside it.
+func ExpectAllGuests(s *session.Session, nodeCommands ...string) {
+	s.ConnectToVMs()
+	s.Ahead(append(nodeCommands, "lxc-services")...)
+}
+
 // FindDockerPlaces are the places that an argument names: one guest, one docker host, or
 // all of them. inv is nil where no cluster is needed.
 func FindDockerPlaces(s *session.Session, guest inventory.Text, host string) (places []*docker.DockerPlace, inv *inventory.Inventory, err error) {
@@ -51,6 +57,9 @@ func FindDockerPlaces(s *session.Session, guest inventory.Text, host string) (pl
 		return []*docker.DockerPlace{p}, nil, nil
 	}
 	if len(s.Nodes) > 0 {
+		if guest == "" {
+			ExpectAllGuests(s)
+		}
 		if inv, err = ReadInventory(s, inventory.NeedContainers); err != nil && (guest != "" || len(s.Dockers) == 0) {
 			return nil, nil, err
 		}

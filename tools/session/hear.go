@@ -104,7 +104,9 @@ func (s *Session) Ahead(forms ...string) {
 	for _, e := range s.Nodes {
 		for _, form := range forms {
 			answer := concurrent.OnceValues(func() ([]byte, error) { return view.ask(ctx, e, form) })
-			s.root().ahead.Store(Question{Entry: e, Form: form}, answer)
+			if _, isUnderWay := s.root().ahead.LoadOrStore(Question{Entry: e, Form: form}, answer); isUnderWay {
+				continue
+			}
 			go func() {
 				defer func() { _ = recover() }() // it panics again where the answer is taken
 				_, _ = answer()

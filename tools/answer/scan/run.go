@@ -35,7 +35,7 @@ const (
 )
 
 // prefetched commands lead to further commands, so they are sent together with the inventory.
-var prefetched = []string{"disks", "disk-activity", "lxc-services", "zpool-state"}
+var prefetched = []string{"disks", "disk-activity", "zpool-state"}
 
 // Run runs every check on everything in the session's profile. Set s.Deep for a deep scan.
 // It fails only if nothing could be examined.
@@ -55,7 +55,7 @@ func RunFor(s *session.Session, j judge.Judge, code string) (*Result, error) {
 
 func runChecks(s *session.Session, j judge.Judge, checks []registered) (*Result, error) {
 	s.Whole = true
-	s.Ahead(prefetched...)
+	collect.ExpectAllGuests(s, prefetched...)
 	inv, err := collect.ReadInventoryIfAny(s, Needs)
 	if err == nil && len(s.Nodes) == 0 {
 		return runWithoutNodes(s, j, checks, inv)

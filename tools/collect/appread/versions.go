@@ -5,11 +5,13 @@ package appread
 import (
 	"cmp"
 	"regexp"
+	"slices"
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/lxc"
 	"pvelens/tools/collect/machines"
+	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
@@ -36,6 +38,15 @@ func ReadNatives(s *session.Session, guest *inventory.Place, h services.Host) []
 		}
 	})
 	return apps.JoinPackages(natives)
+}
+
+// Prefetch reads what a list of applications needs of each LXC guest, whatever runs there.
+func Prefetch(s *session.Session, inv *inventory.Inventory) {
+	guests := slices.Concat(show.Each(inv.Clusters, inv.Places)...)
+	concurrent.Together(
+		func() { survey.Prefetch(s, guests) },
+		func() { concurrent.Parallel(guests, func(_ int, p *inventory.Place) { ReadInstallation(s, p) }) },
+	)
 }
 
 // ReadInstallation is zero for all but a running LXC guest whose node answers.

@@ -23,8 +23,13 @@ const roundTrip = 100 * time.Millisecond
 
 func countRoundTrips(t *testing.T, env *session.Env, tool string) int {
 	t.Helper()
+	return countRoundTripsOf(t, env, tool, `{}`)
+}
+
+func countRoundTripsOf(t *testing.T, env *session.Env, tool, args string) int {
+	t.Helper()
 	start := time.Now()
-	if _, err := harness.Call(t, env, tool, `{}`); err != nil {
+	if _, err := harness.Call(t, env, tool, args); err != nil {
 		t.Fatal(err)
 	}
 	return int(time.Since(start) / roundTrip)

@@ -148,7 +148,7 @@ func (f *FreePorts) settle(s *session.Session) {
 // machineOfPorts finds a guest, or else a Docker host. inv is nil in a profile without nodes.
 func machineOfPorts(s *session.Session, name inventory.Text) (_ *docker.DockerPlace, inv *inventory.Inventory, err error) {
 	if len(s.Nodes) > 0 {
-		s.Ahead("processes")
+		s.Ahead("processes", "lxc-services")
 		if inv, err = collect.ReadInventory(s, inventory.NeedContainers|inventory.NeedConfigs|inventory.NeedLive); err != nil {
 			return nil, nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model/servicelist"
@@ -34,6 +35,9 @@ func newServiceScope(s *session.Session, in listServicesIn) (scope serviceScope,
 	scope.query = servicelist.Query{Port: in.Port, Protocol: procfs.Protocol(in.Protocol), Reach: services.Reach(in.Reach), All: in.All, Failed: in.Failed}
 	needsCluster := len(s.Dockers) == 0 || in.Guest != "" || in.Node != ""
 	if needsCluster || len(s.Nodes) > 0 {
+		if in.Guest == "" && in.Node == "" {
+			s.ConnectToVMs()
+		}
 		s.Ahead("lxc-services", "processes", "node-units")
 		scope.inv, err = collect.ReadInventory(s, inventory.NeedConfigs|inventory.NeedPools|inventory.NeedCluster|inventory.NeedLive)
 		if err != nil && needsCluster {
@@ -112,6 +116,9 @@ func (scope *serviceScope) interpret(name string) error {
 // agent, leaves the result complete unless it is the one that was asked for.
 func (scope serviceScope) survey(s *session.Session) []services.Host {
 	view := s.ForCheck()
+	if scope.guest == nil && scope.site.Node == "" {
+		defer sites.ExpectAll(s)()
+	}
 	var hosts []services.Host
 	concurrent.Together(
 		func() { hosts = scope.hosts(view) },

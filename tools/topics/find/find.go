@@ -87,6 +87,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 			func() { places = f.readContainers(places) },
 			func() { ofNodes = f.readEquipment() },
 			func() { scripted = f.readScriptedApps() },
+			f.prefetchListeners,
 		)
 		answers := docker.Answers(places)
 		for _, p := range model.Places(answers) {

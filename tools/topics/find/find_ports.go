@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/lxc"
 	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -58,4 +61,18 @@ func (f *finder) addPossibleListeners() {
 			f.add(Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: "possibly: " + maybe[0].Reason})
 		}
 	}
+}
+
+// prefetchListeners reads the nodes' sockets beside the containers. searchListeners reports any failure.
+func (f *finder) prefetchListeners() {
+	if f.inv == nil || f.query.port.Number == 0 {
+		return
+	}
+	concurrent.Parallel(f.inv.Clusters, func(_ int, c *inventory.Cluster) {
+		concurrent.Parallel(c.Nodes(), func(_ int, node string) {
+			if entry, err := c.At(node); err == nil {
+				_, _ = lxc.ReadListeners(f.s.Isolated(), entry)
+			}
+		})
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/imagecheck"
@@ -62,6 +63,7 @@ var ListAppsTool = toolkit.Define("list_apps", "List applications",
 
 func listApps(s *session.Session, name string, view *column.View, page toolkit.Paged) (*appList, error) {
 	s.Whole = true
+	collect.ExpectAllGuests(s, "processes", "node-units")
 	inv, err := collect.ReadInventoryIfAny(s, scan.Needs)
 	if err != nil && len(s.Dockers) == 0 {
 		return nil, err
@@ -76,6 +78,7 @@ func listApps(s *session.Session, name string, view *column.View, page toolkit.P
 	backups := backupReports(s, inv)
 	concurrent.Together(
 		func() { concurrent.Each(inv.Clusters, backups) }, // the slowest read begins first
+		func() { appread.Prefetch(s.ForCheck().Isolated(), inv) },
 		func() {
 			places := docker.ReadContainers(s.ForCheck(), docker.ScannedPlaces(s, inv))
 			versions := imagecheck.StartReading(s, places)

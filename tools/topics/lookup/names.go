@@ -90,6 +90,9 @@ func RequireName(kind, name string, names []string) error {
 func FindNamed(s *session.Session, name inventory.Text) (*inventory.Inventory, locate.Match, error) {
 	s.Whole = true
 	quiet := s.Isolated()
+	if ref, err := userinput.Guest(string(name)); err != nil || ref.VMID == 0 {
+		quiet.ConnectToVMs() // any guest may have something of that name
+	}
 	inv, invErr := collect.ReadInventoryIfAny(quiet, scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
 		return nil, locate.Match{}, invErr
