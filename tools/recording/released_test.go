@@ -1,4 +1,4 @@
-package allowlist_test
+package recording_test
 
 import (
 	"flag"
@@ -13,12 +13,12 @@ import (
 )
 
 // .ci/freeze-release runs this file in the tree of the release, so it uses no other test file.
-var freezeCommands = flag.String("freeze-commands", "", "write this tree's commands to `FILE`, as lines of testdata/released.txt")
+var freezeCommands = flag.String("freeze-commands", "", "write this tree's commands to `FILE`, as lines of allowlist/testdata/released.txt")
 
 // neverRecorded are the removed commands that no recording holds: those that read logs, and bundles.
 var neverRecorded = []string{"lxc-docker-survey", "lxc-logs", "qemu-log-files", "qemu-unit-journal"}
 
-// testdata/released.txt has the line "# COMMIT", and then the ID, hash and Since of each command of the last release.
+// allowlist/testdata/released.txt has the line "# COMMIT", and then the ID, hash and Since of each command of the last release.
 func TestReleasedCommandsOpenInRecordings(t *testing.T) {
 	if *freezeCommands != "" {
 		var lines []string
@@ -32,7 +32,7 @@ func TestReleasedCommandsOpenInRecordings(t *testing.T) {
 		}
 		return
 	}
-	text, err := os.ReadFile("testdata/released.txt")
+	text, err := os.ReadFile("../../allowlist/testdata/released.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
