@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -17,6 +18,9 @@ func TestUsersAndProcessesAreTouchedOnlyInNamespaces(t *testing.T) {
 	for _, p := range packages(t) {
 		files, _ := filepath.Glob(filepath.Join(p.Dir, "*_test.go")) // the pattern is valid
 		for _, name := range files {
+			if !strings.Contains(fileText(t, name), `"os/exec"`) { // most files, which need not be parsed
+				continue
+			}
 			file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 			if err != nil {
 				t.Fatal(err)

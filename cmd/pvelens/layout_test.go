@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -24,13 +25,16 @@ type goPackage struct {
 	IgnoredGoFiles  []string
 }
 
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	cmd := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps,IgnoredGoFiles", "pvelens/...")
+	cmd.Env = append(os.Environ(), "GOOS=linux")
+	return cmd.Output()
+})
+
 // packages are the module's packages with the imports of their non-test files.
 func packages(t *testing.T) []goPackage {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps,IgnoredGoFiles", "pvelens/...")
-	cmd.Dir = root(t)
-	cmd.Env = append(os.Environ(), "GOOS=linux")
-	out, err := cmd.Output()
+	out, err := listPackages()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}

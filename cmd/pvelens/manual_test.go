@@ -138,7 +138,7 @@ func TestDocsIndexListsEveryPage(t *testing.T) {
 
 // Hints and comments in the program name pages of the manual.
 func TestDocsNamedInCodeExist(t *testing.T) {
-	page := regexp.MustCompile(`\bdocs/[a-z/-]+\.md`)
+	page := regexp.MustCompile(`docs/[a-z/-]+\.md`)
 	named := 0
 	err := filepath.WalkDir(root(t), func(path string, _ os.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" {
