@@ -398,6 +398,7 @@ func startNode(t *testing.T, node string, port int) {
 // TestServeFindsItsNode: a bundle asks for nothing but a node. The first call sets pvelens
 // up, and a node that does not answer leaves nothing behind.
 func TestServeFindsItsNode(t *testing.T) {
+	t.Parallel()
 	if !inNamespace(t, []string{"sshd", "ssh-keygen"}) {
 		return
 	}

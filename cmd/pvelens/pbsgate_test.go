@@ -10,6 +10,7 @@ import (
 
 // The gate, sshd, sudo and grep are real. The backup server is only its files.
 func TestBackupServerBehindTheGate(t *testing.T) {
+	t.Parallel()
 	if !inNamespace(t, []string{"sshd", "ssh-keygen", "sudo"}) {
 		return
 	}

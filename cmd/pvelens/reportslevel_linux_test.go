@@ -7,6 +7,7 @@ import (
 
 // The gate enforces the level by itself, so the profile here has none.
 func TestReportsAreTheSameThroughAGateAtTheirLevel(t *testing.T) {
+	t.Parallel()
 	if !inNamespace(t, []string{"sshd", "ssh-keygen", "sudo"}) {
 		return
 	}

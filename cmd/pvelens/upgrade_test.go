@@ -65,6 +65,7 @@ func (c *client) restoreGate(t *testing.T) {
 }
 
 func TestGateUpgrade(t *testing.T) {
+	t.Parallel()
 	programs := []string{"sshd", "ssh-keygen", "sudo", "git"}
 	if !inNamespace(t, programs, buildLastRelease) {
 		return
