@@ -62,12 +62,12 @@ pictures:
     bash .ci/page-picture
 
 lint:
-    go vet ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
-    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
+    go vet -tags ci ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
+    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags ci ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
 
 # all benchmarks take minutes; name one to run it alone
 bench which=".":
-    go test -run '^$' -bench '{{which}}' -benchtime 3x ./transport ./tools/toolkit ./tools/topics/... ./tools/tests/...
+    go test -tags ci -run '^$' -bench '{{which}}' -benchtime 3x ./transport ./tools/toolkit ./tools/topics/... ./tools/tests/...
 
 fuzz target package time="60s":
     go test -run '^$' -fuzz '^{{target}}$' -fuzztime {{time}} {{package}}

@@ -1,3 +1,5 @@
+//go:build ci
+
 package toolkit
 
 import (
@@ -8,7 +10,7 @@ import (
 )
 
 // Private names for the tests that need the tools. Those are in the package toolkit_test, because
-// the tools import toolkit.
+// the tools import toolkit. They have the build tag ci, because Go compiles every tool again for them.
 var (
 	Chosen    = chosen
 	Decode    = decode
