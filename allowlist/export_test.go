@@ -6,4 +6,5 @@ import "testing"
 var (
 	NeedProgram func(t testing.TB, name string) (path string)
 	NeedGNU     func(t testing.TB)
+	QuickOneIn  func(t testing.TB, n uint32)
 )

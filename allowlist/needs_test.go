@@ -10,4 +10,5 @@ import (
 func init() {
 	allowlist.NeedProgram = testbed.Program
 	allowlist.NeedGNU = func(t testing.TB) { testbed.Needs(t, testbed.GNU) }
+	allowlist.QuickOneIn = testbed.QuickOneIn
 }

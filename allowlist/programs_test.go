@@ -76,17 +76,17 @@ func TestEveryRowIsNeeded(t *testing.T) {
 		if !strings.HasSuffix(p.why, ".") || len(p.operands) == 0 {
 			t.Errorf("%s: needs operands, and a sentence on why it only reads", p.name)
 		}
-		options := strings.Fields(p.options)
+		commands, options := commandsThatRun(p.name), strings.Fields(p.options)
 		for j, option := range options {
 			programs[i].options = strings.Join(slices.Delete(slices.Clone(options), j, j+1), " ")
-			if accountsForAll(p.name) {
+			if accountsForAll(commands) {
 				t.Errorf("%s: no command uses %s", p.name, option)
 			}
 		}
 		programs[i] = p
 		for j, operands := range p.operands {
 			programs[i].operands = slices.Delete(slices.Clone(p.operands), j, j+1)
-			if accountsForAll(p.name) {
+			if accountsForAll(commands) {
 				t.Errorf("%s: no command uses %q", p.name, operands)
 			}
 		}
@@ -94,17 +94,23 @@ func TestEveryRowIsNeeded(t *testing.T) {
 	}
 }
 
-// accountsForAll reports whether the table covers all commands that run a program.
-func accountsForAll(program string) bool {
+func commandsThatRun(program string) (commands []argv) {
 	runs := func(word string) bool { return word == program || strings.HasSuffix(word, "/"+program) }
 	for _, f := range forms {
 		for _, words := range wrapped(f) {
-			if !slices.ContainsFunc(words, runs) {
-				continue
+			if slices.ContainsFunc(words, runs) {
+				commands = append(commands, words)
 			}
-			if _, err := unwrap(words); err != nil {
-				return false
-			}
+		}
+	}
+	return commands
+}
+
+// accountsForAll reports whether the table covers all of the commands.
+func accountsForAll(commands []argv) bool {
+	for _, words := range commands {
+		if _, err := unwrap(words); err != nil {
+			return false
 		}
 	}
 	return true
@@ -180,11 +186,14 @@ func TestCommandsThatWriteAreNotAccountedFor(t *testing.T) {
 
 func TestAnyFurtherOptionIsNoticed(t *testing.T) {
 	for _, f := range forms {
-		for i := 1; i <= len(f.Argv); i++ {
-			if _, err := unwrap(slices.Insert(slices.Clone(f.Argv), i, "-Z")); err == nil {
-				t.Errorf("%s: -Z passes as argument %d", f.ID, i)
+		t.Run(f.ID, func(t *testing.T) {
+			QuickOneIn(t, 8)
+			for i := 1; i <= len(f.Argv); i++ {
+				if _, err := unwrap(slices.Insert(slices.Clone(f.Argv), i, "-Z")); err == nil {
+					t.Errorf("%s: -Z passes as argument %d", f.ID, i)
+				}
 			}
-		}
+		})
 	}
 }
 

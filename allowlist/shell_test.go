@@ -35,6 +35,9 @@ func TestEveryShellReadsTheSameWords(t *testing.T) {
 	}
 	for _, shell := range shells {
 		t.Run(strings.Join(shell, " "), func(t *testing.T) {
+			if shell[0] != "bash" { // the shell of root on a node
+				QuickOneIn(t, 8)
+			}
 			NeedGNU(t) // these are the shells of hosts
 			path := NeedProgram(t, shell[0])
 			got := runLines(t, append([]string{path}, shell[1:]...), lines)

@@ -98,6 +98,9 @@ func TestGolden(t *testing.T) {
 	}
 	for _, c := range goldenCases(t) {
 		t.Run(c.name, func(t *testing.T) {
+			if !*update {
+				testbed.QuickOneIn(t, 4)
+			}
 			env, config := c.lay(t)
 			home := env.Getenv("HOME")
 			text := playScript

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestAnsibleHostLeadsToItsGuest(t *testing.T) {
@@ -101,14 +103,14 @@ func onlyOnScreen(t *testing.T, screen, result string) []string {
 }
 
 func TestWarningsAboutAddressesReachJSONAndMCP(t *testing.T) {
-	for _, tt := range []struct{ scenario, network, address, warning string }{
+	for _, tt := range testbed.QuickRows(6, []struct{ scenario, network, address, warning string }{
 		{"address-agent", "10.0.0.0/24", "10.0.0.50", "No DHCP range is known"},
 		{"dhcp-pihole6", "10.0.0.160/30", "10.0.0.50", "does not reserve"},
 		{"address-set-inside", "10.0.0.0/24", "10.0.0.50", "Three stopped guests"},
 		{"address-docker-stopped", "10.20.0.0/24", "10.20.0.53", "Not checked"},
 		{"address-agent", "10.9.0.0/24", "10.9.0.50", "cannot be probed"},
 		{"homelab", "192.168.1.0/24", "192.168.1.50", "pve3"},
-	} {
+	}) {
 		t.Run(tt.scenario+" "+tt.address, func(t *testing.T) {
 			t.Parallel()
 			cli := newScenarioCLI(t, tt.scenario)

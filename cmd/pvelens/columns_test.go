@@ -16,6 +16,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/backups"
@@ -27,7 +28,7 @@ func inOneLine(text string) string { return strings.Join(strings.Fields(text), "
 
 func TestFiltersSelectTheSameRowsInEveryFormat(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ line, column, want string }{
+	for _, c := range testbed.QuickRows(5, []struct{ line, column, want string }{
 		{"guests --autostart no --sort id", "vmid", "114 115 116"},
 		{"guests --no-autostart --running", "name", "forgejo"},
 		{"guests --os windows", "name", "windows11"},
@@ -61,7 +62,7 @@ func TestFiltersSelectTheSameRowsInEveryFormat(t *testing.T) {
 		{"backups --age >7d", "name", "vaultwarden"},
 		{"snapshots --older-than 3d", "snapshot", "before-php84"},
 		{"snapshots --newer-than=3d", "snapshot", "before-update"},
-	} {
+	}) {
 		_, out, errs := onDemo(t, c.line+" -o csv --columns "+c.column)
 		records, err := csv.NewReader(strings.NewReader(out)).ReadAll()
 		if got := strings.Join(slices.Concat(records...), " "); err != nil || got != show.Join(" ", c.column, c.want) {
@@ -211,9 +212,9 @@ func TestVersionsAreReadOnRequestAndRemembered(t *testing.T) {
 func TestAPortMatchesItsRange(t *testing.T) {
 	t.Parallel()
 	in := newInstallation(t, oneProfile).simulate(fixtures.Heimlabor())
-	for port, want := range map[string]bool{
+	for port, want := range testbed.QuickEntries(3, map[string]bool{
 		"6881": true, "6885": true, "6889": true, "6885/udp": true, "6881-6889": true, "6880": false, "6890": false, "6885/sctp": false,
-	} {
+	}) {
 		for command, name := range map[string]string{"stacks": "media", "containers": "media_qbittorrent_1"} {
 			if _, out, errs := in.typed(command + " --ports " + port + " --columns name -o csv"); slices.Contains(strings.Fields(out), name) != want {
 				t.Errorf("%s --ports %s: want %s listed: %t\n%s%s", command, port, name, want, out, errs)

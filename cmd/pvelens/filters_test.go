@@ -15,6 +15,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 )
@@ -73,7 +74,7 @@ func TestAnEmptyValueIsRefused(t *testing.T) {
 			lines = append(lines, []string{c.Name(), "--" + p.Name, ""}, []string{c.Name(), "--filter", p.Name + "="})
 		}
 	}
-	for _, line := range lines {
+	for _, line := range testbed.QuickRows(8, lines) {
 		if code, _, errs := in.typedWith("", line...); code != exitUsage || commands.Load() > 0 || !strings.Contains(errs, "empty") && !strings.Contains(errs, "is missing") {
 			t.Errorf("%q: exit status %d after %d commands: %s", line, code, commands.Swap(0), errs)
 		}

@@ -32,7 +32,7 @@ func onDemo(t *testing.T, line string) (code int, stdout, stderr string) {
 }
 
 func TestEveryListHasAllRowsAsJSONAndCSV(t *testing.T) {
-	for _, tool := range append(tools.All(), guests.GuestsTool, backups.BackupsTool) {
+	for _, tool := range testbed.QuickRows(4, append(tools.All(), guests.GuestsTool, backups.BackupsTool)) {
 		needsArgument := slices.ContainsFunc(tool.Params, func(p toolkit.Param) bool { return p.Required })
 		hasSeveralTables := tool.Name == "list_workloads"
 		if needsArgument || hasSeveralTables || rowsField(tool.Out) != "Items" && !strings.HasPrefix(tool.Name, "list_") {
@@ -159,6 +159,7 @@ func TestAGuestDoesNotStandInForItsNamesakeNode(t *testing.T) {
 }
 
 func TestAnsibleGetsEachGuestOnceAndNoTemplateSyntax(t *testing.T) {
+	testbed.NotQuick(t)
 	var guests []model.Guest
 	for i, name := range []string{"web", "web", "{{ 1+1 }}", "db[1:3]", "localhost", "all"} {
 		guests = append(guests, model.Guest{VMID: 100 + i, Name: name, Type: "lxc", Node: "pve-1", Status: "running", Tags: []string{"{{ x }}"}})

@@ -14,6 +14,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // A dockerChange rewrites what the commands about CT 103 of reworkedLab print.
@@ -106,7 +107,7 @@ var questionsAboutShop = []string{
 
 func TestARemovedStackIsCalledGone(t *testing.T) {
 	t.Parallel()
-	for name, baseline := range map[string]string{"listed": "", "scanned": scannedWorker} {
+	for name, baseline := range testbed.QuickEntries(2, map[string]string{"listed": "", "scanned": scannedWorker}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := changedLab(t, baseline, composeDown, "stacks")
@@ -122,10 +123,10 @@ func TestAStoppedDockerIsNamed(t *testing.T) {
 	const stopped, wrong = `Docker is (stopped|not running)`, `NOT_FOUND|runs in|\bgone\b`
 	lists := []string{"stacks", "stacks 103", "containers", "containers 103", "compose", "compose 103", "find shop", "list_guest_containers guest=103"}
 	ofGuest := []string{"show apps", "status apps", "ports", "ports 8080", "services 103"}
-	for name, in := range map[string]*installation{
+	for name, in := range testbed.QuickEntries(2, map[string]*installation{
 		"listed":  changedLab(t, "", stopDocker("1"), "stacks"),
 		"scanned": changedLab(t, scannedWorker, stopDocker("1"), "stacks"),
-	} {
+	}) {
 		t.Log(name)
 		in.expectSaid(stopped, wrong, false, slices.Concat(questionsAboutShop, lists, ofGuest)...)
 		in.expectSaid("which had shop", wrong, false, "stacks")

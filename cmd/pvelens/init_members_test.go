@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ func TestInitAddsNewMembersAndKeepsEdits(t *testing.T) {
 	const edited = "# mine\n[profiles.lab]\nssh_user = \"root\"\nnodes = [\n  'pve1', # in the cellar\n]\nlogs = true # please\n"
 	original := openForSetup
 	t.Cleanup(func() { openForSetup = original })
-	for _, tt := range []struct {
+	for _, tt := range testbed.QuickRows(4, []struct {
 		cluster     fixtures.Scenario
 		node, added string
 		fails       bool
@@ -28,7 +29,7 @@ func TestInitAddsNewMembersAndKeepsEdits(t *testing.T) {
 		{fixtures.HomelabOnline(), "root@pve3", "  \"pve2\",\n  \"pve3\",\n", false},
 		{fixtures.Homelab(), "pve1", "  \"pve2\",\n", true},
 		{fixtures.HomelabOnline(), "elsewhere", "", true},
-	} {
+	}) {
 		openForSetup = func(_ *app, p *profiles.Profile) (*session.Backend, error) {
 			sc := tt.cluster
 			sc.Machines = show.Only(sc.Machines, func(m fixtures.Machine) bool { return slices.Contains(p.Nodes, m.Name) })

@@ -77,7 +77,7 @@ func TestDiagnosesTakeTheSpellingsOfShow(t *testing.T) {
 
 func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 	t.Parallel()
-	for typed, plain := range map[string]string{
+	for typed, plain := range testbed.QuickEntries(5, map[string]string{
 		"ip free 5":                     "ip --count 5",
 		"status ls":                     "status",
 		"mounts qbittorrent":            "show qbittorrent",
@@ -114,7 +114,7 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		"why stack/immich":              "why stack/104/immich",
 		"why container/jellyfin":        "why 110/jellyfin",
 		"packages openssl jellyfin":     "packages jellyfin openssl",
-	} {
+	}) {
 		code, got, errs := onDemo(t, typed)
 		got = withoutPreface(got)
 		if wantCode, want, _ := onDemo(t, plain); got != want || got == "" || code != wantCode {
@@ -191,14 +191,14 @@ func TestAListWithOnlyFieldsTakesThemAsColumns(t *testing.T) {
 
 func TestTheBestSuggestionComesFirst(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string]string{
+	for line, want := range testbed.QuickEntries(4, map[string]string{
 		"ip --duplicates": "checks duplicate-addresses", "backups --next": "settings backup_jobs",
 		"nextid": "settings datacenter --keys next-free-vmid", "addresses --dhcp": "settings guests --keys ip", "certs": "sites",
 		"containers --memory": "top containers --sort memory", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
 		"containers --sort mem": "top containers --sort memory", "status backups": "backups",
 		"whois 192.168.1.23": "ip 192.168.1.23",
-	} {
+	}) {
 		_, _, errs := onDemo(t, line)
 		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {
 			t.Errorf("%s: want %s: %s", line, want, errs)
@@ -209,7 +209,7 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 
 func TestWideListsLeadToFurtherFacts(t *testing.T) {
 	t.Parallel()
-	for _, r := range show.Only(commandRecords, func(r *commandRecord) bool { return r.further != nil }) {
+	for _, r := range testbed.QuickRows(3, show.Only(commandRecords, func(r *commandRecord) bool { return r.further != nil })) {
 		list, lines := r.name, r.further
 		_, wide, _ := onDemo(t, list+" -o wide")
 		for _, line := range lines {
@@ -254,7 +254,7 @@ func TestAGuestMayBeNamedLikeAHabit(t *testing.T) {
 
 func TestMistakesPrintACommandThatWorks(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string]string{
+	for line, want := range testbed.QuickEntries(5, map[string]string{
 		"immich": "show immich", "stauts": "status", "journal immich --since 1h": "logs immich", "users": "settings access",
 		"smart": "disks", "balloon": "settings guests --keys balloon", "corosync": "checks corosync-links",
 		"guests --tgs": "guests --tags", "autostart": "guests --autostart", "guests --template": "list-guests --template",
@@ -265,7 +265,7 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 		"show redis": "show 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
 		"disks --unused": "checks volumes", "backups --orphaned": "checks backups", "cleanup": "volumes",
 		"storage --orphans": "checks volumes", "prune": "images", "forecast": "history",
-	} {
+	}) {
 		code, _, errs := onDemo(t, line)
 		if code == exitOK || !strings.Contains(strings.ReplaceAll(errs, " --profile demo", ""), "`pvelens "+want+"`") {
 			t.Errorf("%s: exit status %d, want %s: %s", line, code, want, errs)

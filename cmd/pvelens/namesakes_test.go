@@ -167,7 +167,7 @@ func TestAMissingThingIsNotAnsweredWithItsNamesake(t *testing.T) {
 func TestARemovedOrStoppedThingIsNotAnsweredWithItsNamesake(t *testing.T) {
 	t.Parallel()
 	const remembered = "guest/103 2h docker.notes *:8081\nguest/104 2h cache.service *:6380\n"
-	for name, tt := range map[string]struct {
+	for name, tt := range testbed.QuickEntries(3, map[string]struct {
 		changes   []string
 		questions []string
 	}{
@@ -194,7 +194,7 @@ func TestARemovedOrStoppedThingIsNotAnsweredWithItsNamesake(t *testing.T) {
 		"a node is removed and a program is called node": {
 			[]string{"mosquitto", "node"}, []string{"why node/elm", "diagnose node=elm", "status node/elm"},
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := reworkedLab(t, remembered, tt.changes...)

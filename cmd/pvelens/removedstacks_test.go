@@ -15,6 +15,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // A shopLab has the stack shop in CT 103, behind the site buy.example.org.
@@ -226,7 +227,7 @@ func newRemovedDNSLab(t *testing.T) *shopLab {
 
 func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 	t.Parallel()
-	for name, cut := range map[string]func(id string) fixtures.Answer{
+	for name, cut := range testbed.QuickEntries(3, map[string]func(id string) fixtures.Answer{
 		"by GNU's timeout":     func(string) fixtures.Answer { return fixtures.Answer{Exit: 124} },
 		"by BusyBox's timeout": func(string) fixtures.Answer { return fixtures.Answer{Exit: 143} },
 		"on a mount point": func(id string) fixtures.Answer {
@@ -235,7 +236,7 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 			}
 			return fixtures.Answer{Stdout: []byte(" / ext4 \n /opt ext4 \n")}
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			lab := newRemovedDNSLab(t)
 			lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")

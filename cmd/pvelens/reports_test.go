@@ -8,12 +8,13 @@ import (
 
 	"pvelens/transport"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 )
 
 func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 	t.Parallel()
-	for line, want := range map[string][]string{ // how the screen begins, and what else it has
+	for line, want := range testbed.QuickEntries(3, map[string][]string{ // how the screen begins, and what else it has
 		"show immich": {
 			"CT 104 (immich) on pve1: running for 47 days, 1 problem.", "/mnt/photos (", "192.168.1.23 on vmbr0", "7.4 of 12 GiB", "starts at boot",
 			"4 of 4 running, port 2283, https://photos.example.com", "17 hours ago on nas-backup", "pct enter 104",
@@ -41,7 +42,7 @@ func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 		"ip immich":               {"CT 104 (immich) has 192.168.1.23."},
 		"ip pve2":                 {"pve2 has 192.168.1.12."},
 		"ip sonarr":               {"sonarr runs in VM 110 (media), which has 192.168.1.33."},
-	} {
+	}) {
 		code, out, errs := onDemo(t, line)
 		if code != show.Either(strings.Contains(out, "partial"), exitFailed, exitOK) || !strings.HasPrefix(out, want[0]) || strings.Count(out, "\n") > 24 {
 			t.Errorf("%s: exit status %d\n%s%s", line, code, out, errs)
@@ -52,7 +53,7 @@ func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 
 func TestShowSuggestsCommandsThatWork(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"101", "monitoring", "sonarr", "pve3", "tank", "git.example.com"} {
+	for _, name := range testbed.QuickRows(6, []string{"101", "monitoring", "sonarr", "pve3", "tank", "git.example.com"}) {
 		_, out, _ := onDemo(t, "show "+name)
 		commands := strings.Split(out, "  pvelens ")[1:]
 		if len(commands) == 0 {

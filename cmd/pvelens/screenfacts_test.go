@@ -4,11 +4,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestScreensShowWhatWasRead(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ command, want, unwanted string }{
+	for _, c := range testbed.QuickRows(3, []struct{ command, want, unwanted string }{
 		{"show immich-server", "Version v2.2.3", ""},
 		{"show radarr", "Withheld its environment and command", ""},
 		{"show media", "set up for Linux", "l26"},
@@ -52,7 +54,7 @@ func TestScreensShowWhatWasRead(t *testing.T) {
 		{"ports 2283", "https://photos.example.com up", ""},
 		{"updates", "Containers out of date: immich-machine-learning, immich-server, grafana. Nodes", ""},
 		{"mounts", "53 mount points on 20 machines. pve1 TARGET", ""},
-	} {
+	}) {
 		t.Run(c.command, func(t *testing.T) {
 			t.Parallel()
 			_, out, _ := onDemo(t, c.command)

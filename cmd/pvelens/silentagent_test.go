@@ -13,6 +13,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // An agentLab runs each command as a new process would, against a VM whose agent can fall silent.
@@ -61,6 +62,7 @@ func (l *agentLab) hourlyScans(scans int) (asking int) {
 }
 
 func TestScansLeaveAnAbsentAgentAlone(t *testing.T) {
+	testbed.NotQuick(t)
 	withAgentLab(t, func(t *testing.T, l *agentLab) {
 		l.isSilent = true
 		if asking := l.hourlyScans(12); asking != 4 {
@@ -82,6 +84,7 @@ func TestScansLeaveAnAbsentAgentAlone(t *testing.T) {
 }
 
 func TestAStoppedAgentStaysReportedUntilItsRepair(t *testing.T) {
+	testbed.NotQuick(t)
 	withAgentLab(t, func(t *testing.T, l *agentLab) {
 		const stopped = "has stopped responding"
 		l.hourlyScans(1)

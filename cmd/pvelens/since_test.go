@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestEveryTimeRangeTakesSince(t *testing.T) {
@@ -19,7 +21,7 @@ func TestEveryTimeRangeTakesSince(t *testing.T) {
 		}
 		tested++
 		line := commandPath(c) + requiredSubject(c) + " --since "
-		for _, since := range []string{"90m", "1d", "yesterday", "03:12", "2026-11-29T01:00:00Z"} {
+		for _, since := range testbed.QuickRows(5, []string{"90m", "1d", "yesterday", "03:12", "2026-11-29T01:00:00Z"}) {
 			if code, _, errs := onDemo(t, line+since); code == exitUsage {
 				t.Errorf("%s%s: %s", line, since, errs)
 			}

@@ -11,6 +11,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // searchesEveryDisk recognises a search from the root that enters other filesystems, to any depth.
@@ -29,7 +30,7 @@ func TestDisksAreSearchedAndContainersMountedOnlyOnRequest(t *testing.T) {
 	lab := scenarios.Cluster(t, dockerInAVM)
 	lab.Machines = slices.Concat(lab.Machines, scenarios.Cluster(t, "images-on-a-host").Machines)
 	type effects struct{ searches, mounts bool }
-	for command, want := range map[string]effects{
+	for command, want := range testbed.QuickEntries(4, map[string]effects{
 		"inspect-machine birch --topic directories": {searches: true},
 		"list-workloads 102 docker_disk":            {mounts: true},
 		"list-workloads box docker_disk":            {mounts: true},
@@ -40,7 +41,7 @@ func TestDisksAreSearchedAndContainersMountedOnlyOnRequest(t *testing.T) {
 		"report --html FILE":                        {},
 		"overview":                                  {},
 		"why 102":                                   {},
-	} {
+	}) {
 		var searched, mounted atomic.Bool
 		in := newInstallation(t, oneProfile).simulateWith(lab, fixtures.Options{
 			Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {

@@ -212,7 +212,7 @@ func TestFailingToSaveStateIsAnAlert(t *testing.T) {
 // In the demo cluster, pve3 is shut down for maintenance.
 func TestHeartbeatDuringMaintenance(t *testing.T) {
 	shortenSSHRetry(t)
-	for _, spelling := range []string{"root@pve3", "PVE3.lan", "ssh://root@pve3:2222", "192.0.2.13", "basement", "pve3"} {
+	for _, spelling := range testbed.QuickRows(6, []string{"root@pve3", "PVE3.lan", "ssh://root@pve3:2222", "192.0.2.13", "basement", "pve3"}) {
 		cluster := fixtures.Homelab()
 		cluster.Machines = slices.Clone(cluster.Machines)
 		pve3 := &cluster.Machines[slices.IndexFunc(cluster.Machines, func(m fixtures.Machine) bool { return m.Name == "pve3" })]

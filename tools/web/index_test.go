@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
@@ -23,7 +24,7 @@ var (
 
 func TestWhatFindFindsIsOutsideThePanels(t *testing.T) {
 	t.Parallel()
-	for name, sc := range usualPages(t) {
+	for name, sc := range testbed.QuickEntries(3, usualPages(t)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			compare(t, sc, show.Either(name == "demo", "192.168.1.0/24", "10.0.0.0/8")).withFind()

@@ -14,6 +14,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
@@ -86,11 +87,11 @@ func cells(t show.Table, columns ...string) []string {
 // The first two are real nodes. The third has the states that they lack.
 func TestPageAgreesWithTheReportsOnRecordings(t *testing.T) {
 	t.Parallel()
-	for name, sc := range map[string]fixtures.Scenario{
+	for name, sc := range testbed.QuickEntries(3, map[string]fixtures.Scenario{
 		"usual":      scenarios.Cluster(t, "usual-homelab"),
 		"replicas":   recorded(t, "testdata/replicas-and-one-offs.txt.gz"),
 		"all states": scenarios.Cluster(t, "stacks-in-all-states"),
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := compare(t, sc, "10.0.0.0/8")

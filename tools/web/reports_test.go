@@ -84,7 +84,7 @@ func between(text, start, end string) string {
 
 func TestPageAgreesWithTheCommands(t *testing.T) {
 	t.Parallel()
-	for _, sc := range []fixtures.Scenario{fixtures.HomelabOnline(), harness.NewVMHomelab(14).Scenario(t), scenarios.Variant(t, "stacks-in-all-states", nil)} {
+	for _, sc := range testbed.QuickRows(3, []fixtures.Scenario{fixtures.HomelabOnline(), harness.NewVMHomelab(14).Scenario(t), scenarios.Variant(t, "stacks-in-all-states", nil)}) {
 		env := envOf(t, sc)
 		r := call(t, env, homelab.ReportTool, `{}`).(*judge.Report)
 		page := written(t, r)

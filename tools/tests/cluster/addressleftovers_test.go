@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -25,7 +26,7 @@ func (l *addressLab) destroy(vmid int) {
 
 func TestARemovedGuestLeavesItsAddressFree(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
+	for name, c := range testbed.QuickEntries(3, map[string]struct {
 		address, mac string
 		remove       func(*addressLab)
 	}{
@@ -39,7 +40,7 @@ func TestARemovedGuestLeavesItsAddressFree(t *testing.T) {
 			l.observe()
 			l.destroy(101)
 		}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			l := newAddressLab(t)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
@@ -84,7 +85,7 @@ func (l *addressLab) addressesIn(tool string, vmid int) (addresses []string) {
 }
 
 func TestAnAddressBelongsToItsMachineNow(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range testbed.QuickEntries(5, map[string]struct {
 		vmid   int
 		change func(*addressLab)
 		// want is its only address, or "". isUnconfirmed keeps that out of an inventory.
@@ -155,7 +156,7 @@ func TestAnAddressBelongsToItsMachineNow(t *testing.T) {
 			l.guests[102].address = "10.0.0.2 10.0.0.40"
 			l.neighbour("10.0.0.40", macOfMedia, "REACHABLE")
 		}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, tool := range []string{"ip", "show", "guests", "guests NAME", "list_guests", "overview", "page", "ansible"} {

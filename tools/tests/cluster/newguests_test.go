@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
@@ -46,7 +47,7 @@ func vmidsOf(list *addresses.FreeList) []int {
 func TestVMIDsFollowTheDatacentersRules(t *testing.T) {
 	t.Parallel()
 	const used = "300\n100-104\n106\n\n109-107\nrubbish\n200-250\n"
-	for options, want := range map[string][]int{
+	for options, want := range testbed.QuickEntries(3, map[string][]int{
 		"":                                          {100, 103},
 		"next-id: unique=0":                         {100, 103},
 		"next-id: enforce=1":                        {100, 103},
@@ -59,7 +60,7 @@ func TestVMIDsFollowTheDatacentersRules(t *testing.T) {
 		"#next-id: lower=700":                       {100, 103},
 		"next-id: lower=700\nnext-id: upper=102":    {100, 0},
 		"next-id: lower=999999999,upper=2000000000": {999999999, 0},
-	} {
+	}) {
 		for _, level := range []allowlist.Reach{allowlist.Reports, allowlist.Guests} {
 			l := newAddressLab(t)
 			l.entries["pve1/root/etc/pve/datacenter.cfg"] = "keyboard: de\n" + options + "\n"

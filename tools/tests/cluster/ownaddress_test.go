@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/guests"
@@ -34,7 +35,7 @@ func (l *addressLab) giveAddresses(vmid int, mac string, prefixes ...string) {
 
 func TestEveryToolGivesAGuestItsOwnAddress(t *testing.T) {
 	const macOfDNS, slaac = "bc:24:11:00:01:01", "2001:db8::be24:11ff:fe00:102"
-	for name, c := range map[string]struct {
+	for name, c := range testbed.QuickEntries(4, map[string]struct {
 		vmid   int
 		change func(*addressLab)
 		want   string
@@ -80,7 +81,7 @@ func TestEveryToolGivesAGuestItsOwnAddress(t *testing.T) {
 		"IPv6 that nobody asked for": {vmid: 201, want: "10.0.0.61", change: func(l *addressLab) {
 			l.giveAddresses(201, macOfApps, "10.0.0.61/24", "2001:db8::61/64")
 		}},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, tool := range []string{"ip", "show", "ansible", "guests", "list_guests", "overview", "page"} {

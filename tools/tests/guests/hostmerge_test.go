@@ -10,6 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/inventory"
@@ -157,7 +158,7 @@ func receivers(t *testing.T, env *session.Env, counts func(allowlist.Command) bo
 func isForVM(c allowlist.Command) bool { return c.InVM(102) != nil }
 
 func TestAListedGuestIsCountedOnce(t *testing.T) {
-	for name, g := range map[string]listedGuest{
+	for name, g := range testbed.QuickEntries(3, map[string]listedGuest{
 		"VM":                     {},
 		"no agent":               {noAgent: true},
 		"no agent, docker group": {noAgent: true, user: "anna"},
@@ -165,7 +166,7 @@ func TestAListedGuestIsCountedOnce(t *testing.T) {
 		"allow node":             {allow: "node"},
 		"LXC":                    {isLXC: true},
 		"LXC, allow node":        {isLXC: true, allow: "node"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			g.history = t.TempDir()
 			env, want := g.env(t), fmt.Sprint("guest/", g.vmid())

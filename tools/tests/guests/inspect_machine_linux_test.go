@@ -112,6 +112,7 @@ func realFactsEnv(t *testing.T, path string, asGuest bool) *session.Env {
 }
 
 func TestFactsMatchTheNativeCommands(t *testing.T) {
+	testbed.NotQuick(t)
 	testbed.Needs(t, testbed.GNU, testbed.Programs("busybox", "findmnt", "dpkg-query"))
 	if !testbed.Isolated(t) {
 		return

@@ -14,6 +14,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -159,11 +160,11 @@ func wantOneThing(t *testing.T, env func() *session.Env, machine, address, site 
 }
 
 func TestAContainerOnTheLANIsOneThing(t *testing.T) {
-	for driver, network := range map[string]lanNetwork{
+	for driver, network := range testbed.QuickEntries(3, map[string]lanNetwork{
 		"macvlan":       macvlan,
 		"ipvlan":        {IP: lanAddress, Prefix: 24, Gateway: "10.20.0.1"},
 		"routed ipvlan": {IP: lanAddress, Prefix: 28},
-	} {
+	}) {
 		for _, machine := range []string{"103", "box"} {
 			t.Run(driver+" in "+machine, func(t *testing.T) {
 				t.Parallel()

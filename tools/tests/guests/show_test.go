@@ -9,6 +9,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/session"
@@ -80,7 +81,7 @@ func TestShowSaysWhatTheProfileKeepsItFromReading(t *testing.T) {
 
 func TestShowNamesTheProblemsThatStatusFinds(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"bind-datastore-denied", "docker-setups-clash", "guest-agent-stopped", "ha-error-log-full", "replication-never-ran", "zpool-locked"} {
+	for _, name := range testbed.QuickRows(3, []string{"bind-datastore-denied", "docker-setups-clash", "guest-agent-stopped", "ha-error-log-full", "replication-never-ran", "zpool-locked"}) {
 		sc := scenarios.Cluster(t, name)
 		needs := harness.MustCall[*judge.Status](t, harness.ScenarioEnv(t, sc), "status", `{}`).Needs
 		needs = show.Only(needs, func(n judge.Need) bool { return n.Subject != "cluster" })

@@ -64,6 +64,7 @@ func TestALostNodeIsOneMessageAndSoIsItsReturn(t *testing.T) {
 }
 
 func TestAGuestThatHadJustStartedIsLostWithItsNode(t *testing.T) {
+	testbed.NotQuick(t)
 	withCluster(t, clusterNodes, func(m *monitored, _ *clusterModel) {
 		m.began, m.responses[notesSite] = time.Now(), "502"
 		m.edit = func(entries map[string]string) {

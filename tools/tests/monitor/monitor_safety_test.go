@@ -310,6 +310,7 @@ func TestStuckProbesStopTheHeartbeat(t *testing.T) {
 }
 
 func TestAFlappingSiteCostsLittleAndDelaysNoOther(t *testing.T) {
+	testbed.NotQuick(t)
 	withMonitor(t, func(m *monitored) {
 		const flaps = 30
 		for i := range 2 * flaps {

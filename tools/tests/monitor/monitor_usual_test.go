@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/model/uptime"
 )
 
@@ -38,6 +39,7 @@ func TestAPassingStatusDoesNotReplaceTheUsualOne(t *testing.T) {
 }
 
 func TestAThrottledSiteIsUnwatchedWhateverItsUsualStatus(t *testing.T) {
+	testbed.NotQuick(t)
 	const notes = "* notes.example.org "
 	for usual, throttled := range map[string]string{"401": "429 retry=10m", "403": "429", "404": "429 retry=2m"} {
 		withUsual(t, "", notes+usual, func(m *monitored) {

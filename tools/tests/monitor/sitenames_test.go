@@ -8,6 +8,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/collect/sitelog"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
@@ -29,6 +30,7 @@ func withHomeAssistant(t *testing.T, fails bool) fixtures.Scenario {
 }
 
 func TestASiteWithOnlyAnAddressGoesByItsName(t *testing.T) {
+	testbed.NotQuick(t)
 	t.Parallel()
 	const label = `^Home Assistant \(10.20.0.104:8123\) `
 	fails := false

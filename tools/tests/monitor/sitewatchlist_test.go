@@ -11,6 +11,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
 	"pvelens/tools/show"
@@ -94,6 +95,7 @@ func TestRemovingACrashedContainerResolvesNothing(t *testing.T) {
 }
 
 func TestTheCauseOfARetiredSiteEndsWithIt(t *testing.T) {
+	testbed.NotQuick(t)
 	t.Parallel()
 	r := newModelRun(t)
 	r.unrouted[shopSite] = true
@@ -108,6 +110,7 @@ func TestTheCauseOfARetiredSiteEndsWithIt(t *testing.T) {
 }
 
 func TestAFlappingSiteIsReportedOnce(t *testing.T) {
+	testbed.NotQuick(t)
 	t.Parallel()
 	r := newModelRun(t)
 	var got []string
@@ -123,6 +126,7 @@ func TestAFlappingSiteIsReportedOnce(t *testing.T) {
 }
 
 func TestAThrottledSiteIsAskedAgain(t *testing.T) {
+	testbed.NotQuick(t)
 	t.Parallel()
 	const notes = "10.20.0.101:443 notes.example.org "
 	for response, wait := range map[string]time.Duration{"429": 10 * time.Minute, "429 retry=90s": 90 * time.Second, "429 retry=1h": time.Hour} {
@@ -228,6 +232,7 @@ func TestARenamedSiteIsNoOutage(t *testing.T) {
 }
 
 func TestNothingReachesAnExcludedUpstream(t *testing.T) {
+	testbed.NotQuick(t)
 	t.Parallel()
 	shop := nginxServer("buy.example.org", "10.20.0.103:8080")
 	byAddress := map[string]string{nginxSites: shop + nginxServer("notes.example.org", "10.20.0.104")}

@@ -28,6 +28,7 @@ func behindTunnel() *harness.DockerGuest {
 }
 
 func TestTheMonitorWatchesWhatATunnelDeliversTo(t *testing.T) {
+	testbed.NotQuick(t)
 	for cause, c := range map[string]struct {
 		published int
 		spoil     func(*harness.DockerGuest)

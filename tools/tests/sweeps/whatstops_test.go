@@ -10,6 +10,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/answer/trace"
 	"pvelens/tools/judge"
@@ -23,14 +24,14 @@ import (
 
 func TestAllToolsAgreeOnWhatStops(t *testing.T) {
 	t.Parallel()
-	for name, subjects := range map[string][]topology.ID{
+	for name, subjects := range testbed.QuickEntries(3, map[string][]topology.ID{
 		"overview-dns-and-login":   {"guest/102", "guest/103", "node/birch"},
 		"overview-two-dns-servers": {"guest/103"},
 		"overview-router-vm":       {"guest/102", "guest/104"},
 		"overview-chain-of-needs":  {"guest/102"},
 		"demo":                     {"node/pve1", "guest/105"},
 		"demo-outage":              {"node/pve2"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var env *session.Env

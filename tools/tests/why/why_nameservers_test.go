@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -13,7 +14,7 @@ import (
 
 func TestASilentDNSServerExplainsTheNamesThatWereLostWithIt(t *testing.T) {
 	const unexplained = `resolves on this computer[^,;]*\.$`
-	for name, c := range map[string]struct {
+	for name, c := range testbed.QuickEntries(3, map[string]struct {
 		devices, earlier, now, sentence string
 		items                           int
 	}{
@@ -23,7 +24,7 @@ func TestASilentDNSServerExplainsTheNamesThatWereLostWithIt(t *testing.T) {
 		"it answers":            {harness.GuestDNS, "", "", unexplained, 1},
 		"the names outlived it": {harness.OtherDNS, harness.SilentOtherDNS, harness.SilentOtherDNS, unexplained, 2},
 		"only the internet":     {harness.OtherDNS, "", "10.20.0.2:53 * unresolved\n", unexplained, 2},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			history := t.TempDir()

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/tests/harness"
 )
 
@@ -52,7 +53,7 @@ func TestAStackBesideASiteDoesNotChangeItsAnswer(t *testing.T) {
 		a := g.Why(t).Conclusion
 		return fmt.Sprintf("%s\nevidence: %v\nquotes: %v\nnext: %v", a.Sentence, a.Evidence, a.Quotes, a.Next)
 	}
-	for site, prepare := range sites {
+	for site, prepare := range testbed.QuickEntries(3, sites) {
 		t.Run(site, func(t *testing.T) {
 			t.Parallel()
 			alone := summary(t, prepare)
