@@ -83,7 +83,7 @@ func (r *resolution) run(d destination, args ...string) (settings, error) {
 	if !r.profile.AllowLocalCommands {
 		cmd.Env = append(slices.Clone(cmd.Env), "SHELL="+noShell)
 	}
-	cmd.WaitDelay = time.Second
+	cmd.WaitDelay = 5 * time.Second // an overloaded machine can take over a second to read the output
 	out, err := cmd.Output()
 	var exit *exec.ExitError
 	switch {
