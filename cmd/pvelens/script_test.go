@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"flag"
 	"os"
+	"runtime"
 	"strconv"
 	"testing"
 	"time"
@@ -27,6 +29,8 @@ func TestMain(m *testing.M) {
 	heap.StopTuning()
 	testbed.CollectGarbageRarely()
 	monitor.ReleaseMemory = func() {}
+	// The labs and the served nodes mostly wait, and must not keep other tests from the cores.
+	_ = flag.Set("test.parallel", strconv.Itoa(runtime.GOMAXPROCS(0)+2)) // -parallel overrides it
 	testscript.Main(m, map[string]func(){
 		"busy": busy,
 		"pvelens": func() {
