@@ -184,7 +184,7 @@ func TestTopContainersLeavesOutServices(t *testing.T) {
 func TestAListWithOnlyFieldsTakesThemAsColumns(t *testing.T) {
 	t.Parallel()
 	_, want, _ := onDemo(t, "services --fields name,port")
-	if _, got, errs := onDemo(t, "services --columns name,port"); got != want || !strings.HasPrefix(got, "NAME") {
+	if _, got, errs := onDemo(t, "services --columns name,port"); got != want || !strings.HasPrefix(got, "NAME") || strings.Contains(got, " 0\n") {
 		t.Errorf("%s%s\nwant:\n%s", errs, got, want)
 	}
 }

@@ -108,6 +108,8 @@ func cell(name string, v reflect.Value) string {
 	case reflect.Int, reflect.Int64:
 		n := v.Int()
 		switch {
+		case n == 0 && (name == "port" || name == "port_end" || name == "vmid"): // which is no number of these
+			return ""
 		case strings.HasSuffix(name, "_bytes"):
 			return Size(&n)
 		case name == "duration_s":

@@ -176,6 +176,8 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 		}
 	case slices.ContainsFunc(ranked, isUnmeasured):
 		return "The busiest guest is not known, because some guests have no usage data."
+	case ranked[0].amount(by) == 0 && (by == "cpu" || by == "wait"):
+		return "No " + show.Either(by == "cpu", "use of CPU", "waiting") + " was measured."
 	}
 	most := map[string]string{
 		"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory",
