@@ -47,7 +47,7 @@ var containerColumns = column.List[containerRow]{
 		Value: func(c containerRow) string { return cmp.Or(c.Health, show.If(c.State == parse.StateRunning, "none")) },
 	},
 	{
-		Name: "version", Placement: column.Key, Partial: true, Whole: true,
+		Name: "version", Placement: column.Key, Partial: true,
 		Words: func(c containerRow) []string { return []string{c.version, c.Tag()} }, // a list may show either
 		Value: func(c containerRow) string { return cmp.Or(c.version, c.Tag()) },
 	},
