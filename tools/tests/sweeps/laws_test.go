@@ -254,6 +254,8 @@ var unpromised = map[string]string{
 	"sockets":       comparesWithBaseline,
 	"node-hardware": comparesWithBaseline,
 
+	"lxc-runtime-traces": "without it, each container is read with lxc-programs",
+
 	"config-times for guest_health_summary":      suppliesLeads,
 	"api-log for guest_health_summary":           suppliesLeads,
 	"package-log for guest_health_summary":       suppliesLeads,
