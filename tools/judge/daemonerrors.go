@@ -23,7 +23,7 @@ func init() {
 		Priority: priorityOutage,
 		Keyed:    true,
 		Why:      "A Proxmox daemon cannot do its work, even if systemd shows it as running.",
-		Detection: "Looks in the journal for fatal errors of pveproxy in the last ten minutes that no restart has ended, for a Perl module " +
+		Detection: "Looks in the journal for fatal errors of pveproxy in the last ten minutes (unless a restart fixed them), for a Perl module " +
 			"that keeps it or pvedaemon from starting or reloading, and for database errors, forced local mode or a newer local corosync.conf since pmxcfs started.",
 		Notes: "For an API daemon, it names the innermost Perl module that is missing or does " +
 			"not load, or a partial major upgrade.",
@@ -45,7 +45,9 @@ func proxyError(t *Target) *Finding {
 		return nil
 	}
 	last := failures.last()
-	if hasStopped := show.Age(t.Now, last.Time) > 30*time.Second; hasStopped && loadedAfter(t, last.Time) {
+	// The daemon that has started may be pvedaemon, so the errors must also have stopped.
+	const quietPeriod = 30 * time.Second
+	if show.Age(t.Now, last.Time) > quietPeriod && loadedAfter(t, last.Time) {
 		return nil
 	}
 	reason := "load " + show.ID(last.Name)
