@@ -53,7 +53,7 @@ type freePortIn struct {
 
 // FreePortTool suggests a port to people. Models have the argument free of list_services.
 var FreePortTool = toolkit.Define("free_port", "Suggest a free port in a guest, or check one",
-	"Suggests the lowest port that nothing claims for TCP or UDP: no listener, stopped container, Compose file or known proxy.",
+	"Suggests the lowest port that nothing claims for TCP or UDP: no listener, stopped container, removed stack, Compose file or known proxy.",
 	toolkit.Policy[freePortIn, *FreePortList]{ForPeople: true},
 	func(s *session.Session, in freePortIn) (*FreePortList, error) {
 		found, err := findFreePorts(s, in)

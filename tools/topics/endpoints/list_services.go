@@ -60,7 +60,7 @@ type listServicesIn struct {
 // ListServicesTool is the tool list_services.
 var ListServicesTool = toolkit.Define("list_services", "List services with their ports and links",
 	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
-		"Services that are not running come first. Probes sites if allowed. With port, claims names the Compose files and proxies that have it.",
+		"Services that are not running come first. Probes sites if allowed. With port, claims names the removed stacks, Compose files and proxies that have it.",
 	toolkit.Policy[listServicesIn, *ServiceList]{
 		MaxBytes:    2 * toolkit.MaxList, // a guest has several services
 		FirstToGo:   "NotInspected:3 Sites:60 Items:1",
