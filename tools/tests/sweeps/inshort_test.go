@@ -33,7 +33,7 @@ homelab
 	list_backups {"guest":101}: "verdict":"fresh" | "archives":30 | "newest_at":"2026-11-29T01:30:02Z"
 	find {"text":":8096"}: Found CT 103 (jellyfin)
 	list_services {}: services on 16 hosts | Not inspected: 4 hosts | Not running: paperless-webserver in CT 106 (paperless)
-	list_apps {}: 22 applications | with data in no backup
+	list_apps {}: 22 applications | not fully backed up
 	list_stacks {}: 1 partial | 5 running
 	list_guest_containers {}: 15 containers | VM 110 (media) | paperless-webserver (restarting) | jellyfin (exited) | Not searched: 5 guests
 	inspect_compose_stack {"project":"immich"}: is running | /mnt/photos | is not backed up
