@@ -18,6 +18,11 @@ func imageName(s services.Service) string {
 
 func isBackend(s services.Service) bool { return s.IsBackend(services.Port{}) || s.IsDatabase(0) }
 
+// isCompanion reports whether a container usually runs beside a proxy or an application, to look after it.
+func isCompanion(s services.Service) bool {
+	return s.IsOneOf("*socket-proxy", "*-companion", "*-bouncer", "*certs-dumper", "*ddns*", "*logrotate", "autoheal", "certbot", "crowdsec", "watchtower", "whoami")
+}
+
 // hasStackName reports whether a container's image is named after its stack, or is by a maker of that name.
 func hasStackName(s services.Service, stack string) bool {
 	return areRelated(imageName(s), stack) || areRelated(path.Base(path.Dir(s.Container.Image)), stack)
@@ -31,7 +36,7 @@ func (m Machine) MainFirst(stack string, members []services.Service) []services.
 	}
 	signs := func(s services.Service) []int {
 		return show.Each([]bool{
-			!s.IsWebServer(), letters(imageName(s)) == letters(stack), hasStackName(s, stack), areRelated(s.Container.Service, stack),
+			letters(imageName(s)) == letters(stack), !isCompanion(s), !s.IsWebServer(), hasStackName(s, stack), areRelated(s.Container.Service, stack),
 			m.site(s) != "", m.link(s) != "", len(s.Container.PublishedPorts()) > 0, len(s.Container.Ports) > 0,
 		}, model.BoolInt)
 	}
