@@ -258,7 +258,7 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 					t.Errorf("%s does not say that files were not read (%v)", file, err)
 				}
 			}
-			lab.expect("find pihole", exitOK, "Compose files in CT 103")
+			lab.expect("find pihole", exitOK, "Compose files in CT 103", "did not finish")
 			for _, line := range []string{"stacks stack/dns", "why stack/dns"} {
 				lab.expect(line, exitFailed, "removed stacks did not finish in CT 103")
 			}

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
 	"pvelens/tools/model/stackstate"
-	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
@@ -50,7 +48,7 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 // doubtStackFiles notes the fixed addresses that could not be read.
 func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Unanswered != nil {
-		b.miss("the Compose files in %s: %s; try again", r.Name(), strings.TrimPrefix(session.AsError(r.Unanswered).Message, r.Name()+": "))
+		b.miss("the Compose files in %s: %s; try again", r.Name(), r.WhyUnanswered())
 	}
 	if r.Files.IsDenied {
 		b.missWithin(r, stackstate.DockerLANs, "the files in "+r.Name()+": "+stackread.DeniedSearch)

@@ -4,6 +4,7 @@ package stackread
 
 import (
 	"slices"
+	"strings"
 
 	"pvelens/tools/collect/composefiles"
 	"pvelens/tools/collect/containerhistory"
@@ -30,6 +31,11 @@ type Runtime struct {
 	Naming stackstate.Naming
 	// Files is what the search has found.
 	Files stackfiles.Search
+}
+
+// WhyUnanswered words Unanswered for a sentence that has named the machine.
+func (r Runtime) WhyUnanswered() string {
+	return strings.TrimPrefix(session.AsError(r.Unanswered).Message, r.Name()+": ")
 }
 
 // Of takes places from [docker.ReadContainers], and returns them in the same order. It reports no problem.

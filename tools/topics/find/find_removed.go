@@ -17,7 +17,7 @@ const mostRemovals = 5
 func (f *finder) searchRemoved(runtimes []stackread.Runtime) {
 	for _, r := range runtimes {
 		if r.Unanswered != nil {
-			f.out.NotSearched = append(f.out.NotSearched, "Compose files in "+r.Place.Text())
+			f.out.NotSearched = append(f.out.NotSearched, "Compose files in "+r.Place.Text()+" ("+r.WhyUnanswered()+")")
 		}
 		for _, stack := range r.Removed() {
 			if why, isMatch := f.matchRemoved(r.Place.Where, stack); isMatch {
