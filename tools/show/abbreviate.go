@@ -22,7 +22,9 @@ func abbreviate(column, cell string, width int) string {
 	case column == "image":
 		return abbreviateImage(cell, width)
 	case column == "version":
-		return cutEnd(cell, width)
+		return cutEnd(withoutVariant(cell), width)
+	case column == "url":
+		return cutEnd(withoutScheme(cell), width)
 	case column == "ports", column == "mappings":
 		return abbreviatePorts(cell, width)
 	case (column == "directory" || column == "volumes") && !strings.Contains(cell, ", "):
@@ -35,6 +37,23 @@ func abbreviate(column, cell string, width int) string {
 		return abbreviateList(strings.Fields(cell), " ", width)
 	}
 	return abbreviateName(cell, width)
+}
+
+// withoutVariant ends a version such as 7.2-alpine after its number.
+func withoutVariant(version string) string {
+	if number, _, hasVariant := strings.Cut(version, "-"); hasVariant && strings.ContainsAny(number, "0123456789") {
+		return number + ellipsis
+	}
+	return version
+}
+
+// withoutScheme leaves what people type into a browser, which needs the scheme only for HTTPS on another port.
+func withoutScheme(url string) string {
+	scheme, rest, hasScheme := strings.Cut(url, "://")
+	if !hasScheme || scheme != "http" && strings.Contains(rest, ":") {
+		return url
+	}
+	return rest
 }
 
 // abbreviatePath keeps the last directories whole.

@@ -22,6 +22,7 @@ const (
 	columnGap      = 2
 	widestWhole    = 44 // beyond this, even a whole column does not displace others
 	narrowestWhole = 12
+	widestVersion  = 12 // a longer one is a hash or a timestamp
 )
 
 // A compactColumn is a column with the widths that it can be given.
@@ -104,8 +105,8 @@ func measureColumns(table Table) []compactColumn {
 				c.least = max(c.least, 12)
 			}
 			c.tight = max(c.least, min(max(c.tight, firstItem+len(" +9")), len("192.168.178.100:8080 +9")))
-		case c.name == "version": // it gives way to the names that the reader must type
-			c.tight = Either(table.WholeColumns == nil, 10, len(c.name))
+		case c.name == "version": // half a number would read as another version
+			c.tight = min(slices.Max(Each(table.Rows, func(row []string) int { return Columns(withoutVariant(row[i])) })), widestVersion)
 		case c.name == "what": // the point of its row
 			c.comfortable, c.tight = 56, 40
 		case slices.Contains(proseColumns, c.name):

@@ -24,6 +24,11 @@ func TestAbbreviationsKeepTheMeaning(t *testing.T) {
 		{"guest", "CT 104 (nextcloud-production-2)", 20, "CT 104 (nextcloud-…)"},
 		{"guest", "CT 104 (nextcloud)", 10, "CT 104"},
 		{"name", "写真のバックアップ", 10, "写真…ップ"},
+		{"version", "16.10-alpine", 9, "16.10…"},
+		{"version", "release-candidate", 9, "release-…"},
+		{"url", "http://192.168.1.148:6052", 22, "192.168.1.148:6052"},
+		{"url", "https://photos.example.com", 22, "photos.example.com"},
+		{"url", "https://192.168.1.31:11443", 22, "https://192.168.1.31:…"},
 		{"what", "the last backup, on nas, is old", 17, "the last backup…"},
 		{"what", "it expires on 2026-12-05", 22, "it expires on…"},
 		{"what", "mp0 is not backed up. It is a bind mount", 30, "mp0 is not backed up…"},
@@ -56,6 +61,17 @@ func TestDirectoriesComeBeforeFurtherPorts(t *testing.T) {
 		if got.Rows[0][2] != "/opt/stacks/monitoring" || got.Rows[0][1] != want[0] || got.Rows[1][1] != want[1] {
 			t.Errorf("in %d columns: %q", width, got.Rows)
 		}
+	}
+}
+
+func TestAVersionKeepsItsNumber(t *testing.T) {
+	columns := []string{"name", "where", "version"}
+	table := Table{Columns: columns, KeyColumns: columns, WholeColumns: columns[:2], Rows: [][]string{
+		{"pihole", "VM 110 (docker-apps)", "2026.10.1"}, {"db", "CT 101 (db)", "17-alpine3.22"},
+	}}
+	got, _ := Terminal{Width: 37}.Compact(table)
+	if got.Rows[0][2] != "2026.10.1" || got.Rows[1][2] != "17…" {
+		t.Errorf("got %q", got.Rows)
 	}
 }
 

@@ -94,9 +94,27 @@ func (t Terminal) notes(b *strings.Builder, notes []string, commands []int) {
 		}
 		if slices.Contains(commands, i) {
 			b.WriteString(label + strings.Repeat(" ", at-Columns(label)) + t.Paint(Cyan, line(text)) + "\n")
+		} else if continues(notes, i) || continues(notes, i+1) {
+			t.listItem(b, label, at, t.Local(line(text)))
 		} else {
 			t.Hang(b, "", label, at, t.Local(line(text)))
 		}
+	}
+}
+
+// continues reports whether a note stands beside the label of the one before it.
+func continues(notes []string, i int) bool {
+	return i < len(notes) && strings.HasPrefix(notes[i], "\t")
+}
+
+// listItem is [Terminal.Hang] for one of several texts beside a label. Its further lines are
+// indented, so that they do not read as the next item.
+func (t Terminal) listItem(b *strings.Builder, label string, column int, text string) {
+	const indent = 2
+	lines := wrap(text, t.Width-column, wordsAndGuests)
+	t.Hang(b, "", label, column, lines[0])
+	if len(lines) > 1 {
+		t.Hang(b, "", "", column+indent, strings.Join(lines[1:], " "))
 	}
 }
 

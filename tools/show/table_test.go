@@ -173,6 +173,18 @@ func TestWideColumnsGoBelowTheRow(t *testing.T) {
 `)
 }
 
+func TestAWrappedItemIsIndentedAmongOthers(t *testing.T) {
+	table := show.Table{}.Noted(show.Beside("Containers", "db: running, postgres:17-alpine, port 5432", "web: running")...).
+		Noted(show.Beside("Backup", "fresh, 16 hours ago on nas-backup")...)
+	assertPrints(t, 40, table, `Containers  db: running,
+              postgres:17-alpine, port
+              5432
+            web: running
+Backup      fresh, 16 hours ago on
+            nas-backup
+`)
+}
+
 func TestTimesInsideNamesAreNotConverted(t *testing.T) {
 	const at = "2026-11-29T00:00:00Z"
 	got := show.Terminal{Zone: time.FixedZone("CET", 3600)}.Local("ct/104/" + at + " and tank@auto-" + at + " (" + at + ")")
