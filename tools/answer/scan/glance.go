@@ -17,10 +17,11 @@ import (
 
 // Glance runs the routine checks that can report on one machine. Unlike [Examine], it leaves out the deep
 // checks, and those of a guest's node. The result's only host is that machine, and only gaps that concern
-// it reach the session.
-func Glance(s *session.Session, j judge.Judge, inv *inventory.Inventory, focus Focus) *Result {
+// it reach the session. Unless wantsSockets is nil, only the sockets of the containers that it selects are read.
+func Glance(s *session.Session, j judge.Judge, inv *inventory.Inventory, focus Focus, wantsSockets func(model.Container) bool) *Result {
 	r := newRunner(storages.FocusedOn(s, focus.Guest), j, show.Only(registry, focus.isReportedOnBy), inv)
 	r.base.focused, r.base.focusedGuest = true, focus.Guest
+	r.wantsSockets = wantsSockets
 	var machine Target
 	parts := []func(){func() { r.checkContainersOf(machine) }}
 	if focus.Docker != nil {

@@ -126,7 +126,7 @@ func (r *runner) survey(t Target, s *session.Session) services.Host {
 	}
 	switch {
 	case t.Place != nil:
-		return survey.Guest(s, t.Place, runtimes)
+		return survey.GuestFor(s, t.Place, runtimes, r.wantsSockets)
 	case t.Cluster == nil:
 		return survey.DockerHost(s, t.Entry, runtimes)
 	}

@@ -126,6 +126,8 @@ type runner struct {
 	whole  bool   // everything in the profile was checked
 	// linked are the hosts with their routes, if those were read.
 	linked []services.Host
+	// wantsSockets is nil if those of all containers are read.
+	wantsSockets func(model.Container) bool
 
 	mu       sync.Mutex
 	findings []*judge.Finding

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/collect/lxc"
+	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/session"
@@ -17,6 +18,16 @@ type namespaceReader func([]procfs.PID) (map[procfs.PID]*procfs.Network, error)
 func (c *collector) readsNamespacesFrom(e *session.Entry) namespaceReader {
 	return func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 		return lxc.ReadContainerSockets(c.s.ForCheck().Isolated(), e, pids)
+	}
+}
+
+// WithUnlistedPorts selects the containers whose reachable ports only their sockets tell: those that may have an
+// address on the LAN, or share a network. A list of ports needs no others, and each costs the kernel a pass through
+// the connections of the whole machine.
+func WithUnlistedPorts(s *session.Session) func(model.Container) bool {
+	return func(c model.Container) bool {
+		_, isShared := c.NetworkOwner(nil)
+		return isShared || services.MayBeOnLAN(c, s.Profile.PermittedNetworks)
 	}
 }
 

@@ -24,6 +24,11 @@ import (
 // All returns each node followed by its guests, then the Docker hosts. inv may be nil.
 // runtimes are the answers of the container runtimes; see [Runtimes].
 func All(s *session.Session, inv *inventory.Inventory, runtimes []model.RuntimeAnswer) []services.Host {
+	return AllFor(s, inv, runtimes, nil)
+}
+
+// AllFor is [All] with the choice that [GuestFor] has.
+func AllFor(s *session.Session, inv *inventory.Inventory, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) []services.Host {
 	bySubject := map[string][]model.RuntimeAnswer{}
 	for _, r := range runtimes {
 		bySubject[r.Place.Subject("")] = append(bySubject[r.Place.Subject("")], r)
@@ -42,7 +47,7 @@ func All(s *session.Session, inv *inventory.Inventory, runtimes []model.RuntimeA
 		for _, node := range c.Nodes() {
 			jobs = append(jobs, func() services.Host { return Node(s, inv, inventory.Site{Cluster: c, Node: node}) })
 			for _, p := range guests[node] {
-				jobs = append(jobs, func() services.Host { return Guest(s, p, bySubject[p.Subject()]) })
+				jobs = append(jobs, func() services.Host { return GuestFor(s, p, bySubject[p.Subject()], isWanted) })
 			}
 		}
 	}
@@ -74,10 +79,10 @@ func Guest(s *session.Session, p *inventory.Place, runtimes []model.RuntimeAnswe
 	return GuestFor(s, p, runtimes, nil)
 }
 
-// GuestFor is [Guest] for a caller that needs the sockets of only the wanted containers of a VM.
+// GuestFor is [Guest] for a caller that needs the sockets of only the wanted containers.
 // With a nil isWanted, it reads all.
 func GuestFor(s *session.Session, p *inventory.Place, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) services.Host {
-	c := collector{s: s, host: guestHost(p)}
+	c := collector{s: s, host: guestHost(p), wantsSockets: isWanted}
 	e, err := p.In.At(p.Node)
 	switch fallback := docker.FindFallbackHost(s, p); {
 	case c.host.State == services.Stopped:
@@ -95,7 +100,6 @@ func GuestFor(s *session.Session, p *inventory.Place, runtimes []model.RuntimeAn
 		c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 			return vm.ReadNamespaces(s, e, p, pids)
 		}
-		c.wantsSockets = isWanted
 		c.useVMMounts(vm.ReadOverview(s, e, p).System)
 	}
 	host := c.finish(runtimes)

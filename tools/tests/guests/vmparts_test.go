@@ -1,10 +1,14 @@
 package guests
 
 import (
+	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 
+	"pvelens/allowlist"
 	"pvelens/tools/tests/harness"
+	"pvelens/transport"
 )
 
 func TestAListReadsOnlyTheSocketsThatItShows(t *testing.T) {
@@ -35,5 +39,23 @@ func TestOnlyTheMonitorSurveysAVMOverSSH(t *testing.T) {
 	vm.watch(vm.start(), "")
 	if !slices.Contains(vm.overSSH, "qemu-survey") || slices.Contains(vm.overSSH, "qemu-processes") {
 		t.Errorf("the monitor sent %v", vm.overSSH)
+	}
+}
+
+// The kernel walks all of a machine's connections for each container whose sockets are read.
+func TestOnlyTheSocketsThatAnAnswerNeedsAreRead(t *testing.T) {
+	for question, want := range map[string]int{"status {}": 5, "list_apps {}": 0, `show {"name":"stack/app1"}`: 2} {
+		vm := newRoutedVM(t)
+		var read atomic.Int32
+		vm.ssh = func(_ context.Context, c allowlist.Command, r transport.Result) (transport.Result, error) {
+			if c.ID() == "qemu-container-sockets" {
+				read.Add(int32(len(c.Values()["init"])))
+			}
+			return r, nil
+		}
+		harness.Ask(t, vm.start(), question)
+		if int(read.Load()) != want {
+			t.Errorf("%s read the sockets of %d containers, want %d", question, read.Load(), want)
+		}
 	}
 }

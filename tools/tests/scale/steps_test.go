@@ -23,7 +23,7 @@ func TestStepsInSequence(t *testing.T) {
 		{"list_guest_containers", `{}`, 4},
 		{"show", `{"name":"immich"}`, 7},
 		{"find", `{"text":":2283"}`, 4},
-		{"list_apps", `{}`, 9},
+		{"list_apps", `{}`, 8},
 		{"list_services", `{}`, 12},
 		{"overview", `{}`, 10},
 		{"status", `{}`, 9},

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/inventory"
+	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
@@ -155,9 +156,13 @@ func (scope serviceScope) guests() []*inventory.Place {
 }
 
 func (scope serviceScope) hosts(s *session.Session) []services.Host {
+	isWanted := survey.WithUnlistedPorts(s)
+	if probes.AreOn(s) { // the state of a site can depend on any container's sockets
+		isWanted = nil
+	}
 	if scope.guest == nil && scope.site.Node == "" {
 		runtimes := survey.Runtimes(s, scope.inv)
-		hosts := survey.All(s, scope.inv, runtimes)
+		hosts := survey.AllFor(s, scope.inv, runtimes, isWanted)
 		guestaddresses.Remember(s, scope.inv, hosts, runtimes)
 		return hosts
 	}
@@ -174,7 +179,9 @@ func (scope serviceScope) hosts(s *session.Session) []services.Host {
 		if place, ok := withRuntimes[p.Subject()]; ok {
 			places = append(places, place)
 		}
-		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, docker.Answers(docker.ReadContainers(s, places))) })
+		jobs = append(jobs, func() services.Host {
+			return survey.GuestFor(s, p, docker.Answers(docker.ReadContainers(s, places)), isWanted)
+		})
 	}
 	return concurrent.Each(jobs, func(job func() services.Host) services.Host { return job() })
 }

@@ -168,7 +168,7 @@ func (f *finder) searchGuest(g *inventory.Place, neighbours []parse.Neighbour) {
 func (f *finder) searchKnownAddresses(runtimes []model.RuntimeAnswer) {
 	quiet, known, guests := f.s.Isolated(), guestaddresses.Open(f.s, f.inv), guestaddresses.Guests(f.inv)
 	concurrent.Together(func() { known.ReadFromNodes(guests) }, func() { known.ReadDHCP(guestaddresses.RunningLXC(f.inv)) })
-	guestaddresses.Remember(f.s, f.inv, survey.All(quiet, f.inv, runtimes), runtimes)
+	guestaddresses.Remember(f.s, f.inv, survey.AllFor(quiet, f.inv, runtimes, survey.WithUnlistedPorts(quiet)), runtimes)
 	var reservations []Find
 	for _, g := range guests {
 		for _, seen := range known.Of(g) {

@@ -25,7 +25,7 @@ func (f *finder) searchSites(runtimes []model.RuntimeAnswer) {
 	request, isSite := routes.ParseSite(string(f.query.text))
 	var hosts []services.Host
 	if isSite {
-		hosts = endpoints.WithSites(quiet, f.inv, survey.All(quiet, f.inv, runtimes))
+		hosts = endpoints.WithSites(quiet, f.inv, survey.AllFor(quiet, f.inv, runtimes, survey.WithUnlistedPorts(quiet)))
 	} else if remembered, ok := baseline.Known(quiet); ok || len(f.s.Profile.Sites) > 0 {
 		hosts = sites.Link(survey.Hosts(quiet, f.inv), remembered, f.s.Profile.ProbeDomains)
 	}

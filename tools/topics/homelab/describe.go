@@ -116,7 +116,7 @@ func imageVersions(s *session.Session, inv *inventory.Inventory, m *locate.Machi
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.
 func checkNamed(s *session.Session, inv *inventory.Inventory, match locate.Match) *scan.Result {
 	if m := match.Machine; m != nil && match.Kind != userinput.KindStorage {
-		result := scan.Glance(s, toolkit.JudgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker})
+		result := scan.Glance(s, toolkit.JudgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker}, socketsFor(s, match))
 		if m.Guest != nil {
 			guestaddresses.Remember(s.Isolated(), inv, result.Hosts, nil)
 			addresses.AddressesOfGuest(s, inv, m.Guest)
@@ -146,6 +146,17 @@ func checkNamed(s *session.Session, inv *inventory.Inventory, match locate.Match
 		}
 	}
 	return all
+}
+
+// socketsFor selects the containers whose sockets the description of a stack or container needs. It is nil for anything else.
+func socketsFor(s *session.Session, match locate.Match) func(model.Container) bool {
+	if match.Kind != userinput.KindStack && match.Kind != userinput.KindContainer {
+		return nil
+	}
+	hasUnlistedPorts := survey.WithUnlistedPorts(s)
+	return func(c model.Container) bool {
+		return hasUnlistedPorts(c) || slices.ContainsFunc(match.Services, func(own services.Service) bool { return own.Name == c.Name })
+	}
 }
 
 // probeNamed reads the machines on the way to a site, and probes it if the profile allows that.
