@@ -151,6 +151,7 @@ func checkStoredNICs(t *testing.T, r release) {
 // The plain list reads no image, so only the file knows the version in its labels.
 func checkStoredImageVersions(t *testing.T, r release) {
 	versions := decodeJSON[map[string]map[string]string](t, r.storedText(t, storedImageVersions))["host/box"]
+	delete(versions, "rules")
 	if len(versions) == 0 {
 		t.Fatal("the file has no version")
 	}

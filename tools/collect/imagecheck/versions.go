@@ -25,6 +25,9 @@ const (
 	largestVersionsFile = 8 << 20
 )
 
+// A machine's entry under rulesKey says by which rules its labels were judged. After others, they are read again.
+const rulesKey, rulesRevision = "rules", "1"
+
 var versionsLock sync.Mutex
 
 // KnownVersions are those that were last read, by machine and image. The ID of an image determines its labels,
@@ -38,7 +41,7 @@ func machineKey(c model.Container) string { return show.Join(" ", c.Subject(""),
 // Of returns the version of a container's image, which is empty if it has none, and whether the image was read.
 func (k KnownVersions) Of(c model.Container) (version string, isRead bool) {
 	version, isRead = k[machineKey(c)][imageKey(c)]
-	return show.Clean(version), isRead
+	return show.Clean(version), isRead && k[machineKey(c)][rulesKey] == rulesRevision
 }
 
 // RememberedVersions sends no command.
@@ -73,7 +76,7 @@ func versionsOf(containers []model.Container, daemon *imageupdates.Daemon) Known
 	}
 	for _, c := range show.Only(containers, func(c model.Container) bool { return c.ImageID != "" }) {
 		if known[machineKey(c)] == nil {
-			known[machineKey(c)] = map[string]string{}
+			known[machineKey(c)] = map[string]string{rulesKey: rulesRevision}
 		}
 		known[machineKey(c)][imageKey(c)] = byName[c.Name]
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
@@ -31,7 +32,7 @@ func newMachine(h services.Host, daemon routes.Root) machine {
 			continue
 		}
 		record := m.recordOf(s)
-		m.Services[i].ImageVersion = show.Clean(record.Version)
+		m.Services[i].ImageVersion = show.If(!imagetags.IsLabelOfBase(record.Version, s.Container.Image), show.Clean(record.Version))
 		if s.InRootDocker() {
 			m.docker = append(m.docker, record)
 		}

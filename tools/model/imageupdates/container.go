@@ -88,12 +88,12 @@ func NewDaemon(containers []model.Container, images map[string]*Image, unread st
 }
 
 func (c *Container) describe(image *Image, now time.Time) {
-	c.Version = versionOf(c.ref.Tag, "")
+	c.Version = tagVersion(c.ref)
 	if image == nil {
 		return
 	}
 	if !c.isBuiltLocally(image) && !c.seemsBuiltLocally(image) { // whose label is that of its base
-		c.Version, c.ReleaseNotes = versionOf(c.ref.Tag, image.Version), image.releaseNotes()
+		c.Version, c.ReleaseNotes = image.version(c.ref), show.If(!image.hasSourceOfBase(c.ref), image.releaseNotes())
 	}
 	if built, known := image.builtAt(); known {
 		c.ImageAgeS = show.AgeS(now, built.Unix())

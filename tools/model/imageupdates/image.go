@@ -72,18 +72,45 @@ func (i *Image) digestsIn(ref imagetags.Reference) []string {
 
 var (
 	versionNumber = regexp.MustCompile(`\d+(\.\d+)*`)
-	ubuntuRelease = regexp.MustCompile(`^\d\d\.(04|10)$`)
+	nameWord      = regexp.MustCompile(`[a-z0-9]+`)
+	// commonWords are in the names of unrelated projects.
+	commonWords = strings.Fields("docker library image images container containers server app web api core io com org")
 )
 
-// versionOf prefers a tag, unless the label is a more precise form of it. It returns "" if neither is a version.
-func versionOf(tag, label string) string {
-	if !imagetags.IsVersion(label) || ubuntuRelease.MatchString(label) {
-		label = ""
+// version prefers the tag, unless the label is a more precise form of it. It returns "" if neither is a version.
+func (i *Image) version(ref imagetags.Reference) string {
+	label, number := i.Version, versionNumber.FindString(i.Version)
+	if !imagetags.IsVersion(label) || imagetags.IsLabelOfBase(label, ref.Repository+":"+ref.Tag) || i.hasSourceOfBase(ref) {
+		return tagVersion(ref)
 	}
-	if !imagetags.IsVersion(tag) || strings.HasPrefix(versionNumber.FindString(label), versionNumber.FindString(tag)+".") {
-		return show.Clean(label)
+	if imagetags.IsVersion(ref.Tag) {
+		return show.Either(strings.HasPrefix(number, versionNumber.FindString(ref.Tag)+"."), show.Clean(label), ref.Tag)
 	}
-	return tag
+	// A short number without a source is more likely the release of a system.
+	return show.If(i.Source != "" || strings.Count(number, ".") > 1, show.Clean(label))
+}
+
+func tagVersion(ref imagetags.Reference) string {
+	return show.If(imagetags.IsVersion(ref.Tag), ref.Tag)
+}
+
+// hasSourceOfBase reports whether the labels are those of another project, on whose image this one was built.
+func (i *Image) hasSourceOfBase(ref imagetags.Reference) bool {
+	parts := strings.Split(strings.ToLower(i.Source), "/")
+	if len(parts) < 5 || ref.Repository == "" {
+		return false
+	}
+	wordsOf := func(name string) []string {
+		return show.Only(nameWord.FindAllString(name, -1), func(word string) bool { return len(word) > 1 && !slices.Contains(commonWords, word) })
+	}
+	isBase := func(words []string) bool {
+		return slices.Contains(words, "base") || slices.Contains(words, "baseimage")
+	}
+	occurs := func(words, in []string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(strings.Join(in, ""), word) })
+	}
+	source, own := wordsOf(strings.Join(parts[3:5], "/")), wordsOf(ref.Repository)
+	return isBase(source) && !isBase(own) || !occurs(source, own) && !occurs(own, source)
 }
 
 // isExcluded matches an image's name in each of its spellings, also those at the registry that would be

@@ -104,12 +104,50 @@ func TestWhichImagesAreLookedUp(t *testing.T) {
 }
 
 func TestVersionsDistrustInheritedLabels(t *testing.T) {
-	for _, c := range [][3]string{
-		{"latest", "13.2.1", "13.2.1"}, {"latest", "24.04", ""}, {"latest", "main", ""}, {"24.04", "24.04", "24.04"},
-		{"v3", "v3.6.1", "v3.6.1"}, {"2", "24.1", "2"}, {"1.2.3-alpine", "3.20", "1.2.3-alpine"},
+	for _, c := range []struct{ image, label, source, want string }{
+		{"a/wiki", "13.2.1", "", "13.2.1"},
+		{"a/wiki", "main", "", ""},
+		{"ubuntu:24.04", "24.04", "", "24.04"},
+		{"a/wiki:v3", "v3.6.1", "", "v3.6.1"},
+		{"a/wiki:3", "3.6", "", "3.6"},
+		{"a/wiki:2", "24.1", "", "2"},
+		{"a/wiki:1.2.3-alpine", "3.20", "", "1.2.3-alpine"},
+		{"a/wiki:alpine", "2.1.0-alpine", "a/wiki", "2.1.0-alpine"},
+		{"a/wiki", "2.1", "a/wiki", "2.1"},
+		{"pihole/pihole", "2025.11.1", "pi-hole/docker-pi-hole", "2025.11.1"},
+		{"vaultwarden/server", "1.34.3", "dani-garcia/vaultwarden", "1.34.3"},
+		{"homeassistant/home-assistant:stable", "2026.1.2", "home-assistant/core", "2026.1.2"},
+		{"ghcr.io/goauthentik/server", "2025.10.1", "goauthentik/authentik", "2025.10.1"},
+		{"lscr.io/linuxserver/sonarr", "4.0.16.2944-ls298", "linuxserver/docker-sonarr", "4.0.16.2944-ls298"},
+		{"a/caddy-cloudflare", "v2.10.2", "caddyserver/caddy-docker", "v2.10.2"},
+		{"supabase/studio", "1.2.3", "supabase/supabase", "1.2.3"},
+
+		{"a/wiki", "24.04", "a/wiki", ""},          // Ubuntu
+		{"a/wiki", "40", "a/wiki", ""},             // Fedora
+		{"a/wiki", "15.5.5.28", "", ""},            // openSUSE Leap
+		{"a/wiki", "20190517.6.190", "a/wiki", ""}, // Tumbleweed
+		{"a/wiki", "9.3", "", ""},
+		{"a/wiki", "0.7.13", "astral-sh/uv", ""},
+		{"a/wiki:2", "2.10.2", "caddyserver/caddy-docker", "2"},
+		{"a/wiki-server", "v2.10.2", "caddyserver/caddy-docker", ""},
+		{"a/wiki", "1.2.13-alpine", "a/wiki", ""},
+		{"a/wiki", "0.9.26-python3.14-trixie-slim", "", ""},
+		{"ghcr.io/anna/wiki", "3.1.0", "anna/docker-baseimage", ""},
 	} {
-		if got := versionOf(c[0], c[1]); got != c[2] {
-			t.Errorf("tag %s, label %s: got %q, want %q", c[0], c[1], got, c[2])
+		got := shopWith(c.image, func(_ *shop, _ *model.Container, i *Image) {
+			i.Version, i.Source = c.label, show.If(c.source != "", "https://github.com/"+c.source)
+		}).daemon().Containers[0]
+		if got.Version != c.want {
+			t.Errorf("%+v: got %q", c, got.Version)
+		}
+	}
+}
+
+func TestTheReleaseNotesOfABaseAreNotLinked(t *testing.T) {
+	for source, want := range map[string]string{"https://github.com/oven-sh/bun": "", "https://github.com/b/wiki": "https://github.com/b/wiki/releases"} {
+		s := shopWith("a/wiki:2", func(_ *shop, _ *model.Container, i *Image) { i.Source = source })
+		if got := s.daemon().Containers[0].ReleaseNotes; got != want {
+			t.Errorf("%s: got %q", source, got)
 		}
 	}
 }

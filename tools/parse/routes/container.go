@@ -3,7 +3,6 @@ package routes
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"strings"
 )
 
@@ -18,7 +17,7 @@ type Container struct {
 	Port uint16
 	// Aliases are other names that lead to it on its networks.
 	Aliases []string
-	// Version is from the label of its image, or "".
+	// Version is the label of its image, which may be inherited, or "".
 	Version string
 	// Ready is set if it runs, and has passed its health check if it has one. Traefik ignores the others.
 	Ready bool
@@ -30,9 +29,6 @@ type Container struct {
 }
 
 var jsonEscapes = strings.NewReplacer(`\u0026`, "&", `\n`, " ", `\"`, "`")
-
-// ubuntuRelease is the version label that an image inherits from Ubuntu's unless it sets its own.
-var ubuntuRelease = regexp.MustCompile(`^\d\d\.(04|10)$`)
 
 // dataRoots are where Docker keeps its data by default, on TrueNAS and as a snap.
 var dataRoots = []string{"/var/lib/docker", "/mnt/.ix-apps/docker", "/var/snap/docker/common/var-lib-docker"}
@@ -64,9 +60,7 @@ func (r Root) Container(id string) (c Container) {
 		case key == "hostname", key == "aliases":
 			c.Aliases = append(c.Aliases, splitList(strings.ToLower(value))...)
 		case key == "org.opencontainers.image.version":
-			if version := strings.TrimPrefix(value, `"`); !ubuntuRelease.MatchString(version) {
-				c.Version = version
-			}
+			c.Version = strings.TrimPrefix(value, `"`)
 		case key == "url":
 			c.domain = strings.ToLower(value)
 		case strings.HasPrefix(key, "--"):

@@ -190,8 +190,9 @@ func without(list, others []string) []string {
 
 func TestAnUpdateUnderOneTagNamesTheVersions(t *testing.T) {
 	for want, versions := range map[string][2]string{
-		"was updated from 17 to 18.1":                    {"17", "18.1"},
-		"was updated to a new image with the tag latest": {"22.04", "24.04"}, // inherited from Ubuntu
+		"was updated from 17.6 to 18.1":                  {"17.6", "18.1"},
+		"to a new image with the tag latest":             {"1.2.13-alpine", "1.3.0-alpine"}, // inherited from Bun
+		"was updated to a new image with the tag latest": {"22.04", "24.04"},                // inherited from Ubuntu
 	} {
 		history := t.TempDir()
 		for i, version := range versions {
