@@ -44,10 +44,11 @@ type Book struct {
 	pingDenied    atomic.Pointer[session.Error] // why further probes would fail too
 	observed      bool                          // guests and containers were asked
 
-	places       []*inventory.Place   // the guests that have a configuration, without templates
-	guestLinks   []model.Uplink       // the bridges and VLANs on which guests have static addresses
-	guestsOnLink map[model.Uplink]int // how many devices each of those has
-	dockerOff    []*inventory.Place   // LXC guests that do not run, and may have Docker
+	places       []*inventory.Place     // the guests that have a configuration, without templates
+	guestLinks   []model.Uplink         // the bridges and VLANs on which guests have static addresses
+	guestsOnLink map[model.Uplink]int   // how many devices each of those has
+	closedInIPv4 []*networks.DynamicNIC // like closed, but only their IPv4 addresses are unknown
+	dockerOff    []*inventory.Place     // LXC guests that do not run, and may have Docker
 	directory    guestaddresses.Directory
 	recalled     map[netip.Addr][]model.Holder // from the directory
 	lastUses     map[netip.Addr]guestaddresses.Use

@@ -144,26 +144,21 @@ func (b *Book) tagged(p *inventory.Place) {
 // but a guest that only sleeps wakes up with the one that it had.
 func (b *Book) undetermined(p *inventory.Place) {
 	cfg := p.Config.Current
-	written := slices.ContainsFunc(cfg.Disks, func(d parse.GuestDisk) bool { return d.Kind == parse.DiskCloudInit }) &&
-		!slices.ContainsFunc(cfg.CICustom, func(o parse.Option) bool { return o.Key == "network" })
 	_, unreadable := p.Unreadable()
 	canTell := unreadable == "" || cfg.AgentEnabled()
 	starts := p.Type == "qemu" && p.UptimeS != nil && *p.UptimeS < session.StartsWithin
 	for _, n := range cfg.AllNICs() {
-		set := n // what sets its address
-		switch {
-		case p.Type == "qemu" && written:
-			set = parse.Numbered(cfg.CloudInit, n)
-		case p.Type == "qemu", cfg.OSType == "unmanaged" && !n.HostManaged: // Proxmox sets nothing inside
-			set = parse.GuestNIC{}
-		}
+		set := settingOf(p, cfg, n)
 		modes := []string{set.IPv4Mode, set.IPv6Mode}
-		inside := set.IPv4Mode+set.IPv6Mode == "" || slices.Contains(modes, "manual")
+		inside := isSetInside(set)
 		leased := slices.Contains(modes, "dhcp") || slices.Contains(modes, "auto")
-		d := &networks.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0}
+		d := dynamicNIC(p, n)
 		off := p.Status != model.Running || n.LinkDown
-		if inside && (off || starts) || leased && off && p.Asleep() {
+		switch {
+		case inside && (off || starts), off && (leased && p.Asleep() || len(n.Trunks) > 0): // Proxmox sets no address in a trunk's VLANs
 			b.closed = append(b.closed, d)
+		case off && lacksIPv4(set):
+			b.closedInIPv4 = append(b.closedInIPv4, d)
 		}
 		if !off && (inside || leased || canTell) {
 			b.dynamic = append(b.dynamic, d)
@@ -172,6 +167,7 @@ func (b *Book) undetermined(p *inventory.Place) {
 	if p.Status == model.Running {
 		return
 	}
+	b.undeterminedAtStart(p)
 	for _, d := range cfg.Devices { // one of the node's own may be a network card
 		if strings.HasPrefix(d.Key, "hostpci") {
 			b.closed = append(b.closed, &networks.DynamicNIC{Place: p, Nic: parse.GuestNIC{Key: d.Key}, Anywhere: true})
@@ -180,6 +176,50 @@ func (b *Book) undetermined(p *inventory.Place) {
 	if p.Type == "lxc" && (model.MayRunDocker(cfg) || model.MayNest(cfg) && isNamedForContainers(p) || b.directory.HadRuntime(p)) {
 		b.dockerOff = append(b.dockerOff, p)
 	}
+}
+
+// undeterminedAtStart names the devices that pending changes leave to a stopped guest.
+func (b *Book) undeterminedAtStart(p *inventory.Place) {
+	if p.Config.Pending == nil {
+		return
+	}
+	next, pending := p.Config.Current, p.Config.Pending.Settings
+	next.OSType, next.SetKeys = cmp.Or(pending.OSType, next.OSType), slices.Concat(next.SetKeys, pending.SetKeys)
+	for _, n := range slices.Concat(pending.NICs, next.NICs) {
+		isNamed := slices.ContainsFunc(b.closed, func(d *networks.DynamicNIC) bool {
+			return d.Place == p && d.Nic.Key == n.Key && model.SegmentOf(d.Nic) == model.SegmentOf(n)
+		})
+		if !isNamed && (isSetInside(settingOf(p, next, n)) || len(n.Trunks) > 0) {
+			b.closed = append(b.closed, dynamicNIC(p, n))
+		}
+	}
+}
+
+func dynamicNIC(p *inventory.Place, n parse.GuestNIC) *networks.DynamicNIC {
+	bypassesBridges := slices.Contains([]string{"phys", "vlan", "macvlan", "ipvlan"}, n.Model) // as lxc.net lines can
+	return &networks.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0 || bypassesBridges}
+}
+
+// settingOf returns the line that gives a device its addresses, which is empty if none takes effect.
+func settingOf(p *inventory.Place, cfg parse.GuestSettings, n parse.GuestNIC) parse.GuestNIC {
+	if p.Type == "qemu" {
+		isWritten := slices.ContainsFunc(cfg.Disks, func(d parse.GuestDisk) bool { return d.Kind == parse.DiskCloudInit }) &&
+			!slices.ContainsFunc(cfg.CICustom, func(o parse.Option) bool { return o.Key == "network" })
+		return show.Either(isWritten, parse.Numbered(cfg.CloudInit, n), parse.GuestNIC{})
+	}
+	// Proxmox writes no files into an unmanaged container. NixOS, and a program in place of init, need not read them.
+	mayIgnoreFiles := cfg.OSType == "unmanaged" || cfg.OSType == "nixos" ||
+		slices.Contains(cfg.SetKeys, "entrypoint") || slices.Contains(cfg.SetKeys, "lxc.init.cmd")
+	return show.Either(mayIgnoreFiles && !n.HostManaged, parse.GuestNIC{}, n)
+}
+
+func isSetInside(set parse.GuestNIC) bool {
+	return set.IPv4Mode+set.IPv6Mode == "" || set.IPv4Mode == "manual" || set.IPv6Mode == "manual"
+}
+
+// lacksIPv4 has no twin, because most guests have no setting for IPv6 and do not use it.
+func lacksIPv4(set parse.GuestNIC) bool {
+	return set.IPv4Mode == "" || set.IPv4Address.Addr().IsUnspecified()
 }
 
 var containerWord = regexp.MustCompile(`(?i)docker|podman|portainer|dockge|komodo|compose`)

@@ -112,11 +112,16 @@ func (b *Book) unreadGuests(v model.AddressView, isWanted func(*inventory.Place)
 	lacksContainers := func(p *inventory.Place) bool {
 		return !b.directory.ReadInLastRun(p, guestaddresses.Containers, parse.GuestNIC{})
 	}
-	nics := show.Only(b.onSegment(v, b.closed), func(d *networks.DynamicNIC) bool {
+	closed := slices.Concat(b.closed, show.Either(v.Address.Is4(), b.closedInIPv4, nil))
+	nics := show.Only(b.onSegment(v, closed), func(d *networks.DynamicNIC) bool {
 		return isWanted(d.Place) &&
 			(!b.directory.ReadInLastRun(d.Place, guestaddresses.FamilyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place))
 	})
-	guests = slices.Compact(show.Each(nics, func(d *networks.DynamicNIC) *inventory.Place { return d.Place }))
+	for _, d := range nics {
+		if !slices.Contains(guests, d.Place) {
+			guests = append(guests, d.Place)
+		}
+	}
 	reasons = networks.StoppedText(nics)
 	for _, p := range show.Only(show.Only(b.dockerOff, isWanted), lacksContainers) {
 		if !slices.Contains(guests, p) && b.isAttached(p, v) {

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/judge"
+	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
 	"pvelens/tools/topics/find"
@@ -184,4 +185,42 @@ func TestReportsShowReservedRanges(t *testing.T) {
 			t.Errorf("the page lacks %s", want)
 		}
 	}
+}
+
+func TestAStoppedContainerWhoseConfigurationDoesNotDecide(t *testing.T) {
+	const nic, static = "net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:04", ",ip=10.0.0.110/24"
+	for name, c := range map[string]struct {
+		config string
+		isFree bool
+	}{
+		"static":                       {nic + static, true},
+		"DHCP":                         {nic + ",ip=dhcp,ip6=auto", true},
+		"an entrypoint, host-managed":  {"entrypoint: /app\n" + nic + static + ",host-managed=1", true},
+		"a pending address":            {nic + static + "\n[pve:pending]\n" + nic + ",ip=10.0.0.109/24", true},
+		"a raw veth on another bridge": {"lxc.net.0.type: veth\nlxc.net.0.link: vmbr7", true},
+		"manual":                       {nic + ",ip=manual", false},
+		"unmanaged":                    {"ostype: unmanaged\n" + nic + static, false},
+		"NixOS":                        {"ostype: nixos\n" + nic + static, false},
+		"only IPv6 is set":             {nic + ",ip6=auto", false},
+		"a placeholder":                {nic + ",ip=0.0.0.0/32", false},
+		"an entrypoint":                {"entrypoint: /app\n" + nic + static, false},
+		"another init":                 {nic + static + "\nlxc.init.cmd: /app", false},
+		"a trunk":                      {nic + ",ip=10.9.0.2/24,tag=9,trunks=1;20", false},
+		"a card of the node":           {nic + static + "\nlxc.net.1.type: phys\nlxc.net.1.link: enp3s0", false},
+		"a pending manual":             {nic + static + "\n[pve:pending]\n" + nic + ",ip=manual", false},
+		"a pending type":               {nic + static + "\n[pve:pending]\nostype: unmanaged", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newAddressLab(t)
+			l.guests[104] = &addressGuest{kind: "lxc", name: "old", status: "stopped", config: c.config}
+			l.ip("10.0.0.99", show.Either(c.isFree, "is free", "One stopped container could have it: old."))
+		})
+	}
+}
+
+func TestAContainerWithOnlyIPv6CastsNoDoubtOnIPv6(t *testing.T) {
+	l := newAddressLab(t)
+	l.permitted = []string{"fd00::/64"}
+	l.guests[104] = &addressGuest{kind: "lxc", name: "old", status: "stopped", config: "net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:04,ip6=fd00::4/64"}
+	l.ip("fd00::99", "!CT 104", "!could have it")
 }
