@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pvelens/tools/show"
 )
@@ -151,7 +152,16 @@ func (c *catalogue) isEstablished(v version) bool {
 // isPreview reports whether a tag that looks like a release names the image of a preview.
 func (c *catalogue) isPreview(v version) bool {
 	twin := slices.IndexFunc(c.previews, func(p version) bool { return slices.Equal(p.parts, v.parts) })
-	return twin >= 0 && c.pointsTo(v, c.previews[twin].tag) || c.pointsTo(v, previewChannels...)
+	if twin >= 0 && c.pointsTo(v, c.previews[twin].tag) || c.pointsTo(v, previewChannels...) {
+		return true
+	}
+	plain, isVariant := parseVersion(strings.TrimSuffix(v.tag, v.suffix))
+	if !isVariant || plain.tag == v.tag {
+		return false
+	}
+	channels := show.Each(previewChannels, func(channel string) string { return channel + v.suffix })
+	return c.pointsTo(v, show.Only(channels, func(tag string) bool { return c.listed[tag] })...) ||
+		c.listed[plain.tag] && c.isPreview(plain) && !c.pointsTo(plain, releaseChannels...) && !c.pointsTo(plain, rollingTags(plain)...)
 }
 
 // plausible returns the versions that can be reached from start without a leap in their numbers.

@@ -25,6 +25,9 @@ func (c *catalogue) choose() Verdict {
 	}
 	running := c.running
 	current, found := c.currentRelease()
+	if !found {
+		current, found = c.currentOfVariant()
+	}
 	switch {
 	case !found:
 		return c.byNames()
@@ -74,10 +77,14 @@ func (c *catalogue) upTo(current version) Verdict {
 // byNames chooses without a current release as the limit.
 func (c *catalogue) byNames() Verdict {
 	believed := plausible(c.running, c.newer)
+	believed = slices.DeleteFunc(believed, c.awaitsRollingTag(believed))
 	best := c.best(believed)
 	if len(believed) > 0 {
 		onlyHashesDiffer := best.compare(c.best(believed[1:])) == 0
-		if onlyHashesDiffer || !best.inPreview && c.isPreview(best) && !c.pointsTo(best, rollingTags(best)...) {
+		mayBePreview := func(v version) bool {
+			return v.tag != c.running.tag && !v.inPreview && c.isPreview(v) && !c.pointsTo(v, rollingTags(v)...)
+		}
+		if onlyHashesDiffer || mayBePreview(best) || mayBePreview(c.best(ofMajor(believed, c.running))) {
 			return Verdict{Reason: Ambiguous}
 		}
 	}
@@ -88,6 +95,27 @@ func (c *catalogue) byNames() Verdict {
 		return c.suggest(believed, Ambiguous)
 	}
 	return c.suggest(believed, "")
+}
+
+// awaitsRollingTag tells the last one or two of a major's tags, if a tag such as v2 still names the one before them.
+// It looks at the running major and at the highest. More tags suggest that the rolling one is no longer maintained.
+func (c *catalogue) awaitsRollingTag(newer []version) func(version) bool {
+	const mostAhead = 2
+	var ahead []version
+	for _, of := range []version{c.running, c.best(newer)} {
+		last := ofMajor(append(slices.Clone(newer), c.running), of)
+		last = last[:min(mostAhead+1, len(last))]
+		if i := slices.IndexFunc(last, func(v version) bool { return c.pointsTo(v, rollingTags(v)...) }); i > 0 {
+			ahead = append(ahead, last[:i]...)
+		}
+	}
+	return func(v version) bool {
+		return slices.ContainsFunc(ahead, func(w version) bool { return w.tag == v.tag })
+	}
+}
+
+func ofMajor(versions []version, of version) []version {
+	return show.Only(versions, func(v version) bool { return v.major() == of.major() })
 }
 
 func (c *catalogue) best(newer []version) version {

@@ -140,6 +140,26 @@ func TestPatchesAndFrozenTags(t *testing.T) {
 	}
 }
 
+func TestAPlainNumberAloneIsNoRelease(t *testing.T) {
+	for tags, want := range map[string]Verdict{ // the first is running, and latest names no version
+		"2.6.0 2.7.0 2.8.0 latest":                                          {SameMajor: "2.8.0"},
+		"2.6.0 2.7.0=2 2.8.0 latest":                                        {SameMajor: "2.7.0", Reason: Ambiguous},
+		"2.7.0=v2 2.8.0":                                                    {Reason: Ambiguous},
+		"2.6.0 2.7.0 2.8.0=2":                                               {SameMajor: "2.8.0"},
+		"2.6.0=2 2.7.0 2.8.0 2.9.0":                                         {SameMajor: "2.9.0"},
+		"2.6.0 2.7.0 2.8.0=beta 3.0.0":                                      {Reason: Ambiguous},
+		"2.7.0-alpine 2.8.0-alpine 2.8.0=next":                              {Reason: Ambiguous},
+		"2.7.0-alpine 2.8.0-alpine=beta-alpine":                             {Reason: Ambiguous},
+		"2.6.0-alpine 2.7.0-alpine=stable-alpine 2.8.0-alpine":              {SameMajor: "2.7.0-alpine"},
+		"2.7.0-alpine=latest-alpine 2.8.0-alpine 2.7.0 2.8.0":               {},
+		"2.7.0-alpine=stable-alpine 2.8.0-alpine 2.8.0=latest 2.7.0=stable": {SameMajor: "2.8.0-alpine"},
+	} {
+		if l := parseListing(tags); Choose(l.Tags[0], l) != want {
+			t.Errorf("%s: got %+v, want %+v", tags, Choose(l.Tags[0], l), want)
+		}
+	}
+}
+
 func TestACutListNeedsEvidence(t *testing.T) {
 	for tags, want := range map[string]Verdict{ // the first is running
 		"v3-cuda=release-cuda release":    {},

@@ -43,11 +43,11 @@ func (c *catalogue) currentOfVariant() (version, bool) {
 
 // upToRollingTag returns the later releases of the running major, if a tag such as v2 names one of them.
 func (c *catalogue) upToRollingTag() []version {
-	ofMajor := show.Only(c.newer, func(v version) bool { return !v.isDate && v.major() == c.running.major() })
-	for _, v := range likeliest(ofMajor) {
+	later := show.Only(ofMajor(c.newer, c.running), func(v version) bool { return !v.isDate })
+	for _, v := range likeliest(later) {
 		isUnusable := func(tag string) bool { return tag == v.tag || !IsVersion(tag) }
 		if c.pointsTo(v, slices.DeleteFunc(rollingTags(v), isUnusable)...) {
-			return show.Only(ofMajor, func(w version) bool { return w.tag == v.tag || w.compare(v) < 0 })
+			return show.Only(later, func(w version) bool { return w.tag == v.tag || w.compare(v) < 0 })
 		}
 	}
 	return nil
