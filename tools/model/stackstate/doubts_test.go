@@ -107,6 +107,32 @@ func TestAFileOfNoStackIsADoubtOnlyWithoutAFilter(t *testing.T) {
 	}
 }
 
+func TestAnUnreadValueOfAFileThatNeverRan(t *testing.T) {
+	const file, env = "/opt/new/compose.yaml", "/opt/new/.env"
+	const literal, unread, needsEnv = stackfiles.Literal, stackfiles.PartlyRead, stackfiles.NeedsEnv
+	for name, c := range map[string]struct {
+		ports, addresses, inEnv stackfiles.Coverage
+		env                     string
+		want                    Doubts
+	}{
+		"a port":                 {unread, literal, literal, env, Doubts{PortDoubt: Doubt{ValueNotRead, file}}},
+		"an address":             {literal, unread, literal, env, Doubts{AddressDoubt: Doubt{ValueNotRead, file}}},
+		"made of others in .env": {needsEnv, literal, unread, env, Doubts{PortDoubt: Doubt{ValueNotRead, env}}},
+		"an example":             {unread, unread, literal, env + ".example", Doubts{}},
+		"an unset port":          {needsEnv, needsEnv, literal, env, Doubts{}},
+		"one that no port uses":  {literal, literal, unread, env, Doubts{}},
+	} {
+		m := newShop()
+		own := m.write(file, service("web", "nginx"))
+		own.Ports.Coverage, own.Addresses.Coverage = c.ports, c.addresses
+		m.put(c.env).Ports.Coverage = c.inEnv
+		f := m.facts()
+		if d := f.Naming(f.Stacks()).Doubts; d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt || d.AddressScope != DockerLANs {
+			t.Errorf("%s: %+v", name, d)
+		}
+	}
+}
+
 func TestRecreatingIsAdvisedOnlyWhereItHelps(t *testing.T) {
 	for _, coverage := range []stackfiles.Coverage{stackfiles.PartlyRead, stackfiles.Unfiltered} {
 		m := newUsualShop()

@@ -13,7 +13,8 @@ import (
 type Naming struct {
 	// Files are the Compose files, and the env files that are beside one or among a stack's inputs.
 	Files []stackfiles.File
-	// Doubts are about a file of no known stack that the machine cannot filter, or whose values are behind a symlink.
+	// Doubts are about a file of no known stack that the machine cannot filter, or whose values are behind a symlink
+	// or in variables that were not read.
 	Doubts
 }
 
@@ -35,12 +36,19 @@ func (f Facts) Naming(stacks []Stack) (n Naming) {
 	}
 	n.AddressScope = DockerLANs
 	hasUnreadLink := !f.Files.LacksFilter && slices.ContainsFunc(f.Files.Files, func(file stackfiles.File) bool { return input{File: file}.isUnreadLink() })
+	hasUnreadValue := slices.ContainsFunc(f.Files.Files, func(file stackfiles.File) bool {
+		return file.Ports.Coverage == stackfiles.PartlyRead || file.Addresses.Coverage == stackfiles.PartlyRead
+	})
 	for _, file := range f.Files.Files {
 		if !file.IsEnv || hasCompose[path.Dir(file.Path)] || isUsed[file.Path] || isInput[file.Path] {
 			n.Files = append(n.Files, file)
 		}
-		if hasUnreadLink && !isInput[file.Path] && (file.HasServices || hasInclude(file) || slices.Contains(defaultNames, path.Base(file.Path))) {
-			n.Doubts = n.Doubts.with(doubtsAboutLinks(f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil)))
+		if (hasUnreadLink || hasUnreadValue) && !isInput[file.Path] && (file.HasServices || hasInclude(file) || slices.Contains(defaultNames, path.Base(file.Path))) {
+			inputs := f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil)
+			if hasUnreadLink {
+				n.Doubts = n.Doubts.with(doubtsAboutLinks(inputs))
+			}
+			n.Doubts = n.Doubts.with(doubtsAboutVariables(inputs))
 		}
 		if !f.Files.LacksFilter || !file.HasServices || isInput[file.Path] {
 			continue
@@ -84,5 +92,33 @@ func doubtsAboutLinks(inputs []input) (d Doubts) {
 			d.AddressScope = AnyNetwork
 		}
 	}
+	return d
+}
+
+// doubtsAboutVariables takes the inputs of a file that never ran. Without a file of variables, as in most examples,
+// only its defaults have values, and those were read.
+func doubtsAboutVariables(inputs []input) (d Doubts) {
+	inputs = show.Only(inputs, func(in input) bool { return in.IsScanned })
+	files, variables := show.Only(inputs, input.isCompose), show.Only(inputs, func(in input) bool { return in.role == ofVariables })
+	if len(variables) == 0 {
+		return d
+	}
+	unread := func(coverage func(input) stackfiles.Coverage) Doubt {
+		isPartlyRead := func(in input) bool { return coverage(in) == stackfiles.PartlyRead }
+		hasVariable := func(in input) bool {
+			return coverage(in) == stackfiles.NeedsEnv || coverage(in) == stackfiles.HasDefaults
+		}
+		in := model.Find(files, isPartlyRead)
+		if in == nil && slices.ContainsFunc(files, hasVariable) {
+			in = model.Find(variables, isPartlyRead)
+		}
+		if in == nil {
+			return Doubt{}
+		}
+		return Doubt{ValueNotRead, in.Path}
+	}
+	d.PortDoubt = unread(func(in input) stackfiles.Coverage { return in.Ports.Coverage })
+	d.AddressDoubt = unread(func(in input) stackfiles.Coverage { return in.Addresses.Coverage })
+	d.AddressScope = show.Either(slices.ContainsFunc(files, func(in input) bool { return in.DefinesLAN }), AnyNetwork, DockerLANs)
 	return d
 }
