@@ -1,9 +1,7 @@
 package usagehistory
 
 import (
-	"slices"
 	"strconv"
-	"time"
 
 	"pvelens/tools/collect/backupjobs"
 	"pvelens/tools/collect/inventory"
@@ -85,11 +83,12 @@ func ReadGuestLoads(s *session.Session, guests []*inventory.Place, period model.
 	withinMonth := period.From >= model.LastDays(s.Begun, 30).From
 	slots := make(chan struct{}, historyReads)
 	return concurrent.Each(guests, func(g *inventory.Place) (load *model.GuestLoad) {
-		own := period
-		own.NotBefore = ReadCreationTime(s, g)
+		readTasks(s, g.In) // not while it holds a slot
 		slots <- struct{}{}
 		defer func() { <-slots }()
-		use := func(history parse.RRDHistory) { load = new(model.LoadOf(history, own)) }
+		use := func(history parse.RRDHistory) {
+			load = new(model.LoadOf(history, OfPresentGuest(s, g, history, period)))
+		}
 		if withinMonth {
 			s.Miss(g.Node, readHistory(s, historyHost(g), "guest-history-month", strconv.Itoa(g.VMID), parse.ReadRRDMonth, use))
 		} else {
@@ -97,32 +96,6 @@ func ReadGuestLoads(s *session.Session, guests []*inventory.Place, period model.
 		}
 		return load
 	})
-}
-
-// ReadCreationTime returns when a VMID passed to its present guest, in Unix seconds, or 0 if neither
-// the task logs nor its configuration show that. RRD files outlive their guests.
-func ReadCreationTime(s *session.Session, g *inventory.Place) (unix int64) {
-	type key struct{ cluster *inventory.Cluster }
-	created, _ := session.Once(s, key{g.In}, func() (map[int]time.Time, error) {
-		tasks := concurrent.Each(g.In.Nodes(), func(node string) []parse.Task {
-			e, err := g.In.At(node)
-			if err != nil {
-				return nil
-			}
-			return inventory.ReadTasks(s, e).Value.Tasks
-		})
-		// A restore does not bring back the history from before the VMID was freed.
-		isRestore := func(t parse.Task) bool { return t.Type == "vzrestore" || t.Type == "qmrestore" }
-		created, _ := model.Remade(slices.DeleteFunc(slices.Concat(tasks...), isRestore))
-		return created, nil
-	})
-	if at, ok := created[g.VMID]; ok {
-		unix = at.Unix()
-	}
-	if g.Config != nil {
-		unix = max(unix, model.ValueOr(g.Config.Current.CreatedAt, 0))
-	}
-	return unix
 }
 
 // ReadSpaceUsers lists what takes up the space of an active storage.

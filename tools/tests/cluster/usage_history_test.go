@@ -23,6 +23,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/guests"
@@ -207,5 +208,45 @@ func BenchmarkMonthOfGuestHistory(b *testing.B) {
 			}
 			b.ReportMetric(float64(starts), "perl-starts")
 		})
+	}
+}
+
+func TestHistoryEndsWhereTheVMIDWasFree(t *testing.T) {
+	sc := fixtures.Homelab()
+	type outage struct{ guest, node, logged bool }
+	for c, isReused := range map[outage]bool{
+		{guest: true}:               true,
+		{}:                          false,
+		{guest: true, node: true}:   false,
+		{guest: true, logged: true}: false,
+	} {
+		figure := func(name, source string, current, daysAgo float64) float64 {
+			switch isGap := daysAgo > 10 && daysAgo < 10.1; {
+			case isGap && (c.guest && name == "104" || c.node && name == sc.Machines[0].Name):
+				return math.NaN()
+			case name == "104" && source == "cpu":
+				return show.Either(daysAgo > 10, 1, 0.001)
+			}
+			return current
+		}
+		variant := sc
+		variant.Machines = slices.Clone(sc.Machines)
+		for i, m := range variant.Machines {
+			variant.Machines[i].Source = fixtures.WithHistory(m.Source, sc.Clock, figure)
+		}
+		logBegins := sc.Clock.AddDate(0, 0, show.Either(c.logged, -15, -5)).Unix()
+		env := collecttest.Replay(t, variant, fixtures.Options{Spoil: func(_ context.Context, node string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			if c.ID() == "node-tasks" {
+				return harness.Stdout(fmt.Sprintf("/var/log/pve/tasks/index.1:UPID:%s:00000001:00000001:%08X:aptupdate::root@pam: %[2]X OK\n", node, logBegins))
+			}
+			return a
+		}})
+		h := harness.MustCall[*guests.UsageHistory](t, env, "usage_history", `{"subject":104,"since":"20d"}`)
+		if (h.Items[0].Peak < 0.5) != isReused || (h.CreatedAt != "") != isReused {
+			t.Errorf("%+v: created %q, %+v", c, h.CreatedAt, h.Items[0])
+		}
+		if top := harness.MustCall[*guests.Guests](t, env, "top", `{"since":"20d"}`); (top.Items[0].VMID != 104) != isReused {
+			t.Errorf("%+v: %s", c, top.Sentence)
+		}
 	}
 }

@@ -75,11 +75,11 @@ var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 		case subject.guest != nil:
 			g := subject.guest
 			out.Guest = show.Guest(g.Type, g.VMID, g.Name)
-			period.NotBefore = usagehistory.ReadCreationTime(s, g)
-			if period.NotBefore > period.From {
-				out.CreatedAt = show.At(period.NotBefore)
-			}
 			err = usagehistory.ReadGuest(s, g, func(h parse.RRDHistory) {
+				period := usagehistory.OfPresentGuest(s, g, h, period)
+				if period.NotBefore > period.From {
+					out.CreatedAt = show.At(period.NotBefore)
+				}
 				part := usagePartOf(g.Subject(), h, model.GuestMetrics, period)
 				if model.HidesDiskTraffic(g.Config) {
 					part.rows = slices.DeleteFunc(part.rows, func(m model.MetricUsage) bool {
