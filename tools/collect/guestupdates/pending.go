@@ -26,6 +26,9 @@ func setUpdates(row *model.NodeUpdates, state parse.AptState, packages []parse.A
 	row.Packages = show.Cleaned(pending(packages, state.Held))
 	row.Held = len(show.Only(row.Packages, func(u parse.Update) bool { return u.Held }))
 	published := securityListDate(state, packages)
+	if mirror := mirrorDate(state, packages); !mirror.IsZero() && mirror.Before(published) && isStale(now.Sub(mirror)) {
+		published = mirror
+	}
 	if !published.IsZero() {
 		row.ListedAt, row.ListAgeS = show.At(published.Unix()), show.AgeS(now, published.Unix())
 	}
@@ -60,6 +63,21 @@ func securityListDate(state parse.AptState, packages []parse.AptPackage) (newest
 		for _, v := range p.Versions {
 			for _, suite := range v.Suites {
 				if date := state.Published[suite]; parse.IsSecuritySuite(suite) && date.After(newest) {
+					newest = date
+				}
+			}
+		}
+	}
+	return newest
+}
+
+// mirrorDate returns when the distribution's main archive was last fetched, or the zero time. It can be on another
+// server than the security list, and its suite of updates is republished as often.
+func mirrorDate(state parse.AptState, packages []parse.AptPackage) (newest time.Time) {
+	for _, p := range packages {
+		for _, v := range p.Versions {
+			for _, suite := range v.Suites {
+				if date := state.Published[suite+"-updates"]; date.After(newest) {
 					newest = date
 				}
 			}
