@@ -30,11 +30,34 @@ func Reach(s *session.Session, inv *inventory.Inventory, hosts []services.Host) 
 				v, blockedAt := guarded().verdict(*port)
 				port.Reach, port.ReachReason, port.BlockedAt = v.Reach, show.Clean(v.Reason), blockedAt
 			}
+			if service.Container == nil {
+				continue
+			}
+			for _, published := range service.Container.PublishedPorts() {
+				if last := service.LastListed(published); last != nil && !last.OnlyLoopback() {
+					last.ReachChanges = guarded().changesAfter(*last, uint16(published.HostPortEnd))
+				}
+			}
 		}
 		if slices.ContainsFunc(h.Services, func(service services.Service) bool { return len(service.LANPorts()) > 0 }) {
 			hosts[n].Services = show.Each(h.Services, guarded().withLANReach)
 		}
 	})
+}
+
+// changesAfter follows a range from an evaluated port to its end.
+func (g *guard) changesAfter(port services.Port, end uint16) (changes []services.ReachChange) {
+	if g.filter == nil {
+		return nil
+	}
+	before := port.Reach.Because(port.ReachReason)
+	for _, port.Number = range g.filter.Boundaries(port.Number, end) {
+		if v, _ := g.verdict(port); cleaned(v) != before {
+			before = cleaned(v)
+			changes = append(changes, services.ReachChange{From: port.Number, Verdict: before})
+		}
+	}
+	return changes
 }
 
 func (g *guard) withLANReach(service services.Service) services.Service {

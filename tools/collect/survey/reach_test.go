@@ -3,6 +3,7 @@ package survey
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -14,7 +15,12 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/inventory"
+	"pvelens/tools/model"
+	"pvelens/tools/model/servicelist"
+	"pvelens/tools/model/services"
+	"pvelens/tools/parse/procfs"
 	"pvelens/tools/session"
+	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
 
@@ -93,5 +99,40 @@ func TestRulesAreNotReadWithoutAFirewall(t *testing.T) {
 	}
 	if len(got) == 0 || reads != 0 {
 		t.Errorf("%d ports, %d reads of the rules", len(got), reads)
+	}
+}
+
+func TestEachPartOfALargeRangeHasItsReach(t *testing.T) {
+	const rules = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -p udp -dport 10100:10199\nIN ACCEPT -p udp -dport 10150:10299\nIN ACCEPT -p tcp -dport 10500\n"
+	scenario := scenarios.Variant(t, "services-listed-behind-firewall", map[string]string{"birch/root/etc/pve/firewall/101.fw": rules})
+	env := collecttest.Replay(t, scenario, fixtures.Options{})
+	fleet, err := env.Fleet("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &session.Session{Fleet: fleet, Env: env, Ctx: t.Context(), Caller: t.Context(), Begun: fleet.Now(), Judged: fleet.Now(), Whole: true}
+	inv, err := collect.ReadInventory(s, inventory.NeedConfigs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	turn := services.Service{Name: "turn", Kind: services.Docker, State: services.Running, Container: &model.Container{
+		Ports: []model.ContainerPort{{Protocol: "udp", Published: true, HostPort: 10000, HostPortEnd: 20000, ContainerPort: 10000, ContainerPortEnd: 20000}},
+	}}
+	for i := range uint16(services.LargestRange) {
+		turn.Ports = append(turn.Ports, services.Port{Protocol: procfs.UDP, Number: 10000 + i, Addresses: []netip.Addr{netip.IPv4Unspecified()}, Published: true})
+	}
+	hosts := show.Only(All(s, inv, nil), func(h services.Host) bool { return h.VMID == 101 })
+	hosts[0].Services = []services.Service{turn}
+	Reach(s, inv, hosts)
+	for query, want := range map[servicelist.Query]string{
+		{}:                    "[10000-10099 blocked 10100-10299 lan 10300-20000 blocked]",
+		{Reach: services.LAN}: "[10100-10299 lan]",
+		{Port: 10050}:         "[10050 blocked]",
+		{Port: 10299}:         "[10299 lan]",
+	} {
+		got := show.Each(servicelist.Rows(hosts, query), func(r servicelist.Row) string { return r.PortText() + " " + string(r.Reach) })
+		if fmt.Sprint(got) != want {
+			t.Errorf("%+v: got %s, want %s", query, got, want)
+		}
 	}
 }

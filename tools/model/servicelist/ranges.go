@@ -26,8 +26,8 @@ func (r Row) portWithProtocol() string {
 
 // joinRanges makes one row of the ports of each range that a container publishes. A port with a site or
 // another reach keeps its row. So does each of two web ports, such as 80 and 81, which Docker calls a range.
-func joinRanges(rows []Row, publisher model.Container) []Row {
-	for _, p := range publisher.PublishedPorts() {
+func joinRanges(rows []Row, publisher services.Service) []Row {
+	for _, p := range publisher.Container.PublishedPorts() {
 		isInRange := func(r Row) bool { return p.HostPortEnd > p.HostPort && p.Has(r.Port, string(r.Protocol)) }
 		isPlain := func(r Row) bool {
 			return isInRange(r) && len(r.URLs)+len(r.Forwards) == 0 && (r.Link == "" || p.HostPortEnd > p.HostPort+1)
@@ -44,14 +44,23 @@ func joinRanges(rows []Row, publisher model.Container) []Row {
 		lastListed := p.HostPort + services.LargestRange - 1
 		i := slices.IndexFunc(joined, func(r Row) bool { return isInRange(r) && max(r.Port, r.PortEnd) == lastListed })
 		if i >= 0 && p.HostPortEnd > lastListed {
-			joined[i].extendTo(p.HostPortEnd)
-			if r := &joined[i]; r.Reach == services.LAN && r.ReachReason == "" {
-				r.ReachReason = services.BeyondLargestRange
-			}
+			changes := model.ValueOr(publisher.LastListed(p), services.Port{}).ReachChanges
+			joined = slices.Replace(joined, i, i+1, joined[i].continued(p.HostPortEnd, changes)...)
 		}
 		rows = joined
 	}
 	return rows
+}
+
+// continued extends a row to the end of its range, and begins another wherever the reach changes.
+func (r Row) continued(end int, changes []services.ReachChange) (rows []Row) {
+	for _, change := range changes {
+		r.extendTo(int(change.From) - 1)
+		rows = append(rows, r)
+		r.Port, r.Reach, r.ReachReason = int(change.From), change.Reach, change.Reason
+	}
+	r.extendTo(end)
+	return append(rows, r)
 }
 
 func (r Row) isFollowedBy(next Row) bool {
@@ -59,7 +68,7 @@ func (r Row) isFollowedBy(next Row) bool {
 }
 
 func (r *Row) extendTo(last int) {
-	r.PortEnd, r.Link = last, ""
+	r.PortEnd, r.Link = show.Either(last > r.Port, last, 0), ""
 	address := r.Endpoint[:strings.LastIndex(r.Endpoint, ":")]
 	r.Endpoint = address + ":" + r.portWithProtocol()
 }

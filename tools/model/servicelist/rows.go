@@ -116,7 +116,7 @@ func rowsOf(h services.Host, s services.Service, sharers []services.Service, q Q
 	if q.Port != 0 || publisher.Container == nil {
 		return rows
 	}
-	return joinRanges(rows, *publisher.Container)
+	return joinRanges(rows, publisher)
 }
 
 // sharersWith names the containers in the network of an owner that have one of its ports in some way.

@@ -16,9 +16,6 @@ import (
 // LargestRange limits the ports that are listed of one published range.
 const LargestRange = 16
 
-// BeyondLargestRange is why the reach of the other ports is not known.
-const BeyondLargestRange = "firewalls are evaluated only for the first 16 ports of a range"
-
 // proxies are the programs that hold published ports.
 var proxies = []string{"dockerd", "docker-proxy", "conmon", "rootlessport"}
 
@@ -99,11 +96,27 @@ func (s Service) UnlistedPorts(wanted int) []Port {
 		}
 		if port.Listens(wanted) && wanted >= port.HostPort+LargestRange {
 			p := first[0]
-			p.Number, p.ReachReason = uint16(wanted), show.If(!p.OnlyLoopback(), BeyondLargestRange)
+			p.Number = uint16(wanted)
+			if last := s.LastListed(port); last != nil {
+				p.Reach, p.ReachReason = last.Reach, last.ReachReason
+				for _, change := range show.Only(last.ReachChanges, func(c ReachChange) bool { return c.From <= p.Number }) {
+					p.Reach, p.ReachReason = change.Reach, change.Reason
+				}
+			}
 			unlisted.listen(p)
 		}
 	}
 	return unlisted.Ports
+}
+
+// LastListed returns the last port that Ports has of a range beyond [LargestRange], or nil.
+func (s Service) LastListed(published model.ContainerPort) *Port {
+	last := published.HostPort + LargestRange - 1
+	i := slices.IndexFunc(s.Ports, func(p Port) bool { return int(p.Number) == last && string(p.Protocol) == published.Protocol })
+	if i < 0 || published.HostPortEnd <= last {
+		return nil
+	}
+	return &s.Ports[i]
 }
 
 func firstPortsOf(port model.ContainerPort) (ports []Port) {

@@ -213,6 +213,14 @@ type Port struct {
 	ReachReason string
 	// BlockedAt lists the addresses at which a restricted port admits nobody.
 	BlockedAt []netip.Addr
+	// ReachChanges is set for the last listed port of a large range, if the others differ from it.
+	ReachChanges []ReachChange
+}
+
+// A ReachChange is the reach of the ports of a range, from one of them up to the next change.
+type ReachChange struct {
+	From uint16
+	Verdict
 }
 
 // A Reach says who can connect to a port, as far as its address and the Proxmox firewall decide.
