@@ -157,7 +157,7 @@ func (c *Container) updateText() string {
 	case c.Pulled:
 		return "pulled, not in use"
 	case c.TagMoved:
-		return "newer image tagged " + c.ref.Tag
+		return "tag " + c.ref.Tag + " has moved"
 	}
 	return ""
 }
