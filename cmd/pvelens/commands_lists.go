@@ -76,7 +76,7 @@ var listCommands = []*commandRecord{{
 }, {
 	name: "ports", usage: "[PORT | NAME]", group: everyday, tool: mcpTool("list_services"), positional: "port",
 	title: "Show what listens on a port, or find a free port",
-	help: "Lists the open ports, what is listening on each, and whether it is exposed to the LAN.\n\n" +
+	help: "Lists the open ports, what is listening on each, and whom the Proxmox firewall admits.\n\n" +
 		"For one port, it also names the stopped containers, removed stacks, Compose files and proxies that claim it. A number is a port; for a VMID, use --guest.",
 	examples:    []string{"", "8096", "--reach loopback", "free immich"},
 	hiddenFlags: []string{"free", "range"},

@@ -109,7 +109,7 @@ func init() {
 	}, Rule{
 		Code:      "PORT_ALL_INTERFACES",
 		Severity:  Info,
-		Why:       "The port is reachable from every network that its host is connected to.",
+		Why:       "Unless a firewall blocks it, the port is reachable from every network that its host is connected to.",
 		Detection: "A running container publishes a port on 0.0.0.0 or ::.",
 		Notes: "The advice names a known user of the port: a proxy, a tunnel, a client or a site of the profile. It suggests " +
 			"loopback only if a scan has read the proxies and found none.",

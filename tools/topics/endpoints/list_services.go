@@ -59,7 +59,7 @@ type listServicesIn struct {
 
 // ListServicesTool is the tool list_services.
 var ListServicesTool = toolkit.Define("list_services", "List services with their ports and links",
-	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
+	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach through the Proxmox firewall and web link. "+
 		"Services that are not running come first. Probes sites if allowed. With port, claims names the removed stacks, Compose files and proxies that have it.",
 	toolkit.Policy[listServicesIn, *ServiceList]{
 		MaxBytes:    2 * toolkit.MaxList, // a guest has several services
@@ -104,6 +104,9 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 			down := servicelist.Count(show.Only(rows, servicelist.Row.Down))
 			out.summary = show.Many(servicelist.Count(rows), "service") + show.If(down > 0, fmt.Sprintf(", %d not running", down)) + "."
 		}
+		if query.Reach != "" && query.Reach != services.Loopback {
+			out.summary, out.InShort = show.Join(" ", out.summary, basisOfReach), show.Join(" ", out.InShort, basisOfReach)
+		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.LinkNote = servicelist.LinkNote(out.Items)
 		sites := scope.askSites(s, hosts, rows, query.Port, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "" && !in.Failed)
@@ -120,6 +123,8 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 	})
 
 const mostHostsPerGap = 8
+
+const basisOfReach = "Only the Proxmox firewall counts, not one inside a guest."
 
 func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, query servicelist.Query) string {
 	noun := "service"
