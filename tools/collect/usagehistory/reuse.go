@@ -1,6 +1,7 @@
 package usagehistory
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -27,7 +28,7 @@ func OfPresentGuest(s *session.Session, g *inventory.Place, history parse.RRDHis
 	runs := runsOf(model.SeriesOf(history, "maxmem", model.Period{From: period.From, To: s.Judged.Unix(), NotBefore: period.NotBefore}))
 	for i := len(runs) - 1; i > 0; i-- {
 		before, after := runs[i-1], runs[i]
-		if before.to < tasks.completeSince && after.from-before.to >= shortestVacancy && nodesOutlast(s, g, before, period.From) {
+		if before.to < tasks.completeSince && after.from-before.to >= shortestVacancy && wasVacant(readNodeRuns(s, g.In, period.From), before, after) {
 			period.NotBefore = after.from
 			break
 		}
@@ -68,39 +69,52 @@ func readTasks(s *session.Session, c *inventory.Cluster) clusterTasks {
 }
 
 // A run is a time without a gap. step is the length of its last sample, and so how exact its end is.
-type run struct{ from, to, step int64 }
+type run struct {
+	from, to, step      int64
+	firstSize, lastSize float64
+}
 
 func runsOf(series model.Series) (runs []run) {
 	for _, sample := range series {
 		if len(runs) == 0 || runs[len(runs)-1].to < sample.Start {
-			runs = append(runs, run{from: sample.Start})
+			runs = append(runs, run{from: sample.Start, firstSize: sample.Value})
 		}
 		last := &runs[len(runs)-1]
-		last.to, last.step = sample.End, sample.End-sample.Start
+		last.to, last.step, last.lastSize = sample.End, sample.End-sample.Start, sample.Value
 	}
 	return runs
 }
 
-// nodesOutlast reports whether some node was recorded beyond the end of a guest's run, and none ended with it.
-// The guest may have been on any of them.
-func nodesOutlast(s *session.Session, g *inventory.Place, guest run, from int64) bool {
+// nodeRuns are those of all nodes of a cluster, since a guest may have been on any.
+type nodeRuns struct {
+	runs      []run
+	hasUnread bool
+}
+
+func readNodeRuns(s *session.Session, c *inventory.Cluster, from int64) nodeRuns {
 	type key struct {
 		cluster *inventory.Cluster
 		from    int64
 	}
-	nodes, err := session.Once(s, key{g.In, from}, func() (runs []run, _ error) {
-		for _, node := range g.In.Nodes() {
-			use := func(history parse.RRDHistory) {
-				runs = append(runs, runsOf(model.SeriesOf(history, "memtotal", model.Period{From: from, To: s.Judged.Unix()}))...)
-			}
-			if err := readHistory(s, g.In.Server, "node-history", node, parse.ReadRRDHistory, use); err != nil {
-				s.Tolerate(node, err)
-				return nil, err
-			}
-		}
-		return runs, nil
+	found, _ := session.Once(s, key{c, from}, func() (found nodeRuns, _ error) {
+		nodes := c.Nodes()
+		each := make([][]run, len(nodes))
+		concurrent.Limited(historyReads, nodes, func(i int, node string) {
+			_ = ReadNode(s, inventory.Site{Cluster: c, Node: node}, func(history parse.RRDHistory) { // a failure leaves it without runs
+				each[i] = runsOf(model.SeriesOf(history, "memtotal", model.Period{From: from, To: s.Judged.Unix()}))
+			})
+		})
+		return nodeRuns{slices.Concat(each...), slices.ContainsFunc(each, func(runs []run) bool { return runs == nil })}, nil
 	})
-	endsWithIt := func(node run) bool { return max(node.to-guest.to, guest.to-node.to) <= max(node.step, guest.step) }
-	outlastsIt := func(node run) bool { return node.from < guest.to && guest.to < node.to }
-	return err == nil && !slices.ContainsFunc(nodes, endsWithIt) && slices.ContainsFunc(nodes, outlastsIt)
+	return found
+}
+
+// wasVacant reports whether a gap is the guest's alone. One that was rescued from a node that is still off has kept
+// its size.
+func wasVacant(nodes nodeRuns, before, after run) bool {
+	const rounding = 0.01
+	endsWithIt := func(node run) bool { return max(node.to-before.to, before.to-node.to) <= max(node.step, before.step) }
+	outlastsIt := func(node run) bool { return node.from < before.to && before.to < node.to }
+	isResized := math.Abs(after.firstSize-before.lastSize) > rounding*before.lastSize
+	return slices.ContainsFunc(nodes.runs, outlastsIt) && !slices.ContainsFunc(nodes.runs, endsWithIt) && (!nodes.hasUnread || isResized)
 }

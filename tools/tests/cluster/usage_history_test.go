@@ -212,30 +212,34 @@ func BenchmarkMonthOfGuestHistory(b *testing.B) {
 }
 
 func TestHistoryEndsWhereTheVMIDWasFree(t *testing.T) {
-	sc := fixtures.Homelab()
-	type outage struct{ guest, node, logged bool }
+	type outage struct{ guest, node, logged, nodeIsOff, resized bool }
 	for c, isReused := range map[outage]bool{
-		{guest: true}:               true,
-		{}:                          false,
-		{guest: true, node: true}:   false,
-		{guest: true, logged: true}: false,
+		{guest: true}:                  true,
+		{}:                             false,
+		{guest: true, node: true}:      false,
+		{guest: true, logged: true}:    false,
+		{guest: true, nodeIsOff: true}: false,
+		{guest: true, nodeIsOff: true, resized: true}: true,
 	} {
+		sc := show.Either(c.nodeIsOff, fixtures.Homelab, fixtures.HomelabOnline)()
 		figure := func(name, source string, current, daysAgo float64) float64 {
 			switch isGap := daysAgo > 10 && daysAgo < 10.1; {
-			case isGap && (c.guest && name == "104" || c.node && name == sc.Machines[0].Name):
+			case isGap && (c.guest && name == "104" || c.node && name == "pve2"):
 				return math.NaN()
+			case name == "104" && source == "maxmem" && c.resized && daysAgo > 10:
+				return current / 2
 			case name == "104" && source == "cpu":
 				return show.Either(daysAgo > 10, 1, 0.001)
 			}
 			return current
 		}
-		variant := sc
-		variant.Machines = slices.Clone(sc.Machines)
-		for i, m := range variant.Machines {
-			variant.Machines[i].Source = fixtures.WithHistory(m.Source, sc.Clock, figure)
+		for i, m := range sc.Machines {
+			if m.Source != nil {
+				sc.Machines[i].Source = fixtures.WithHistory(m.Source, sc.Clock, figure)
+			}
 		}
 		logBegins := sc.Clock.AddDate(0, 0, show.Either(c.logged, -15, -5)).Unix()
-		env := collecttest.Replay(t, variant, fixtures.Options{Spoil: func(_ context.Context, node string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		env := collecttest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, node string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 			if c.ID() == "node-tasks" {
 				return harness.Stdout(fmt.Sprintf("/var/log/pve/tasks/index.1:UPID:%s:00000001:00000001:%08X:aptupdate::root@pam: %[2]X OK\n", node, logBegins))
 			}
