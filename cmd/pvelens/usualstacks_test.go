@@ -39,6 +39,23 @@ func TestAnEditLeavesOtherPortsAndAddressesFree(t *testing.T) {
 	lab.expect("ip 10.20.0.54 -q", exitOK)
 }
 
+func TestVariablesOfAFileThatNeverRanFreeNothing(t *testing.T) {
+	t.Parallel()
+	const folder = "birch/root/evidence/guest-103-files/opt/new/"
+	const file = "services:\n  web:\n    image: web:1\n    ports:\n      - ${WEBUI}:80\n    networks:\n      lan:\n        ipv4_address: ${SUBNET}.53\n" +
+		"networks:\n  lan:\n    driver: macvlan\n"
+	withEnv := func(name string) *shopLab {
+		return newShopLab(t, "", map[string]string{
+			folder + "compose.yaml": file, folder + name: "WEBUI=8053\nSUBNET=10.20.0\n", "dhcp_ranges": "10.20.0.200-10.20.0.250\n",
+		})
+	}
+	prepared, example := withEnv(".env"), withEnv(".env.example")
+	for _, line := range []string{"ports free 103 8053 -q", "ip 10.20.0.53 -q"} {
+		prepared.expect(line, exitIncomplete, "/opt/new/compose.yaml", "write it out, or move")
+		example.expect(line, exitOK)
+	}
+}
+
 func TestAnUnknownDifferenceSaysWhy(t *testing.T) {
 	t.Parallel()
 	lab := newShopLab(t, "", map[string]string{

@@ -57,7 +57,7 @@ func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	}
 	const value = "a fixed address"
 	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
-		b.missWithin(r, doubts.AddressScope, "a file in "+r.Name()+": "+doubts.AddressDoubt.Text(value, ""))
+		b.missWithin(r, doubts.AddressScope, "a file in "+r.Name()+": "+doubts.AddressDoubt.Text(value, stackstate.UnusedFileRemedy))
 	}
 	for _, stack := range r.Stacks {
 		if cause := stack.AddressDoubt.Cause; cause != stackstate.NoDoubt && cause != stackstate.NoSearch {

@@ -87,8 +87,9 @@ func runsOf(series model.Series) (runs []run) {
 
 // nodeRuns are those of all nodes of a cluster, since a guest may have been on any.
 type nodeRuns struct {
-	runs      []run
-	hasUnread bool
+	runs []run
+	// allSince is when the last of their known histories begins.
+	allSince int64
 }
 
 func readNodeRuns(s *session.Session, c *inventory.Cluster, from int64) nodeRuns {
@@ -104,17 +105,24 @@ func readNodeRuns(s *session.Session, c *inventory.Cluster, from int64) nodeRuns
 				each[i] = runsOf(model.SeriesOf(history, "memtotal", model.Period{From: from, To: s.Judged.Unix()}))
 			})
 		})
-		return nodeRuns{slices.Concat(each...), slices.ContainsFunc(each, func(runs []run) bool { return runs == nil })}, nil
+		for _, runs := range each {
+			since := s.Judged.Unix()
+			if len(runs) > 0 {
+				since = runs[0].from
+			}
+			found.runs, found.allSince = append(found.runs, runs...), max(found.allSince, since)
+		}
+		return found, nil
 	})
 	return found
 }
 
-// wasVacant reports whether a gap is the guest's alone. One that was rescued from a node that is still off has kept
-// its size.
+// wasVacant reports whether a gap is the guest's alone. One that was rescued from a node that is still off, or was
+// reinstalled, has kept its size.
 func wasVacant(nodes nodeRuns, before, after run) bool {
 	const rounding = 0.01
 	endsWithIt := func(node run) bool { return max(node.to-before.to, before.to-node.to) <= max(node.step, before.step) }
 	outlastsIt := func(node run) bool { return node.from < before.to && before.to < node.to }
 	isResized := math.Abs(after.firstSize-before.lastSize) > rounding*before.lastSize
-	return slices.ContainsFunc(nodes.runs, outlastsIt) && !slices.ContainsFunc(nodes.runs, endsWithIt) && (!nodes.hasUnread || isResized)
+	return slices.ContainsFunc(nodes.runs, outlastsIt) && !slices.ContainsFunc(nodes.runs, endsWithIt) && (nodes.allSince < before.to || isResized)
 }

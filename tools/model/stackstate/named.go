@@ -18,6 +18,9 @@ type Naming struct {
 	Doubts
 }
 
+// UnusedFileRemedy settles the doubts of a [Naming] without an edit.
+const UnusedFileRemedy = "move the unused Compose file away"
+
 // Naming takes the result of [Facts.Stacks].
 func (f Facts) Naming(stacks []Stack) (n Naming) {
 	isInput, isUsed, hasCompose := map[string]bool{}, map[string]bool{}, map[string]bool{}

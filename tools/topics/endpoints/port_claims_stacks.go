@@ -40,7 +40,7 @@ func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
 		doubts = append(doubts, "stack "+show.ID(stack.Name)+": "+stack.PortDoubt.Text(value, stack.Remedy()))
 	}
 	if doubt := r.Naming.PortDoubt; doubt.Cause != stackstate.NoDoubt {
-		doubts = append(doubts, doubt.Text(value, ""))
+		doubts = append(doubts, doubt.Text(value, stackstate.UnusedFileRemedy))
 	}
 	return doubts
 }
