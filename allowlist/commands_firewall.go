@@ -95,7 +95,8 @@ const firewallLoadErrorsPattern = firewallErrorsPattern +
 
 // firewallConfigPattern matches a well-formed line up to the # that starts its comment.
 const firewallConfigPattern = `^\s*(\[[a-z]+(\s+[a-z0-9_-]+)?\]` +
-	`|(enable|dhcp|ipfilter|nftables):\s*[0-9]+|policy_(in|out):\s*(ACCEPT|DROP|REJECT)` +
+	`|(enable|dhcp|ipfilter|nftables)\s*:\s*([0-9]+|true|false|yes|no|on|off)` +
+	`|policy_(in|out)\s*:\s*(ACCEPT|DROP|REJECT)` +
 	`|(IN|OUT|GROUP)\s+[a-z0-9_()/-]+(\s+--?[a-z-]+ [a-z0-9_.:/,+-]+)*` +
 	`|([a-z][a-z0-9_-]+\s+|!\s*)?[0-9a-f]*[.:][0-9a-f.:/-]+` + // an alias, or an address in a set
 	`|(!\s*)?(dc/|guest/)?[a-z][a-z0-9_-]+` + // an alias in a set

@@ -263,7 +263,8 @@ const ipPattern = `[0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9A-Fa-f]{4}(:[0-9A-Fa-f]{1,4})
 
 // poolsFirewallPattern matches pool definitions and, in firewall files, section types, the
 // enable flag and the direction of each rule. Disabled rules start with "|".
-const poolsFirewallPattern = `^(pool:.*|\[[A-Za-z]+|enable:[[:space:]]*[0-9]+|(IN|OUT|FORWARD|GROUP)[[:space:]])`
+const poolsFirewallPattern = `^(pool:.*|\[[A-Za-z]+|enable:[[:space:]]*[0-9]+|(IN|OUT|FORWARD|GROUP)[[:space:]]` +
+	`|(enable|dhcp|ipfilter)([[:space:]]+:|:[[:space:]]*[FNOTYfnoty]))` // as only nftables reads them
 
 const sdnPattern = `^[a-z]+: .*$|^[[:space:]]+(vnet|zone|gateway|dhcp-range|tag|bridge)([[:space:]]|$)`
 

@@ -44,6 +44,7 @@ func FirewalledDevices(g model.AuditGuest, firewalls map[int]parse.Firewall) []p
 type FirewallFacts struct {
 	Devices []parse.GuestNIC // from FirewalledDevices
 	Rules   int
+	Options *parse.FirewallOptions // in place of those that iptables reads
 	// Network and Listeners describe a container. Listeners are needed only if it has no rules.
 	Network   parse.NetworkNamespace
 	Listeners []parse.Listener
@@ -55,7 +56,7 @@ func GuestFirewall(t *Target, facts FirewallFacts) []*Finding {
 	if !ok {
 		return nil
 	}
-	options := all[t.Guest.Row.VMID]
+	options := model.ValueOr(facts.Options, all[t.Guest.Row.VMID])
 	var findings []*Finding
 	for _, nic := range facts.Devices {
 		f := blockedDevice(t, nic, options, facts)

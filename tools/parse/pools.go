@@ -17,6 +17,10 @@ type Pool struct {
 type Firewall struct {
 	On    bool
 	Rules int
+	// HasWords is set if a switch is written in a way that only nftables reads, such as "enable: true".
+	HasWords bool
+	// Options are set if they are those that nftables reads from such a file. On then is too.
+	Options *FirewallOptions
 }
 
 // PoolsAndFirewalls are the pools in the order of their file, and each guest's firewall by
@@ -47,6 +51,8 @@ func Pools(out []byte) (PoolsAndFirewalls, []Note, error) {
 			switch {
 			case strings.HasPrefix(text, "["):
 				section = name + text
+			case section == name+"[options" && firewallWord.MatchString(text):
+				f.HasWords = true
 			case option && section == name+"[options":
 				f.On = strings.Trim(value, " \t0") != ""
 			case !option && section == name+"[rules":
@@ -64,5 +70,7 @@ func Pools(out []byte) (PoolsAndFirewalls, []Note, error) {
 	})
 	return all, notes, err
 }
+
+var firewallWord = regexp.MustCompile(`^\w+(\s+:|:\s*[a-z])`)
 
 var poolLine = regexp.MustCompile(`^(?:/etc/pve/user\.cfg:)?pool:([^:]+):[^:]*:([^:]*):`)

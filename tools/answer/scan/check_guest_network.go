@@ -59,7 +59,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 func checkGuestFirewall(t *Target) []*judge.Finding {
 	vmid := t.Guest.Row.VMID
 	firewalls := t.Cluster.Facts.Firewalls
-	facts := judge.FirewallFacts{Devices: judge.FirewalledDevices(*t.Guest, firewalls), Rules: firewalls[vmid].Rules}
+	facts := judge.FirewallFacts{Devices: judge.FirewalledDevices(*t.Guest, firewalls), Rules: firewalls[vmid].Rules, Options: firewalls[vmid].Options}
 	if len(facts.Devices) == 0 {
 		t.NotApplicable("the guest's firewall is not in effect")
 		return nil

@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"maps"
+
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
@@ -11,7 +13,7 @@ import (
 func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Place) *model.AuditFacts {
 	facts := &model.AuditFacts{
 		Name:      inv.Label(c),
-		Firewalls: c.Firewalls,
+		Firewalls: maps.Clone(c.Firewalls),
 		Nodes:     map[string]model.AuditNode{},
 		Named:     map[string][]parse.NamedAddress{},
 		Now:       s.Judged,
@@ -21,6 +23,9 @@ func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Plac
 		guest := model.AuditGuest{GuestLook: p.Filed()}
 		guest.Now = s.Judged
 		facts.Guests = append(facts.Guests, guest)
+		if own := c.Firewalls[p.VMID]; own.HasWords && c.firewallFiles != nil {
+			facts.Firewalls[p.VMID] = c.firewallFiles.AsNftablesReads(p.Node, p.VMID, own)
+		}
 		if p.Config.BadLines > 0 {
 			facts.Whole = false
 		}

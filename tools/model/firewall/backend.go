@@ -34,9 +34,9 @@ func (f Filter) backends() []backend {
 	switch {
 	case f.Node.has(iptables) && !f.Node.has(nftables): // the option then has no effect
 		return []backend{iptables}
-	case f.Config.inboundOnly, f.hostFile().nftables && f.Node.Installed == nil:
+	case f.Config.inboundOnly, f.hostFile().ofIptables.nftables && f.Node.Installed == nil:
 		return []backend{iptables, nftables}
-	case f.hostFile().nftables:
+	case f.hostFile().ofIptables.nftables:
 		return []backend{nftables}
 	}
 	return []backend{iptables}

@@ -13,7 +13,7 @@ var bothPackages = []string{"pve-firewall", "proxmox-firewall"}
 
 // The model was also compared with a kernel, outside these tests. Of 4,824 IPv4 connections over TCP and UDP
 // under 249 configurations of the nftables firewall, 4,474 verdicts agree with the kernel, 340 are unknown,
-// and ten had enable: true, whose value is not read. Under 26 more configurations that do not load, 73 of 336 verdicts
+// and ten had enable: true and were not compared. Under 26 more configurations that do not load, 73 of 336 verdicts
 // are wrong unless the firewall's errors are in the journal. The rules were loaded by nft 1.1.3 on Linux 6.12,
 // with namespaces as guests. A language model wrote the configurations, and pvelens was corrected against
 // them.
@@ -44,7 +44,19 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{cluster: blacklist, host: "enable: 0", port: 22, iptables: open, nftables: open},
 		{cluster: blacklist, host: "enable: 0", guest: "[RULES]", port: 22, iptables: some, nftables: open},
 		{cluster: "[IPSET blacklist];203.0.113.9", guest: "[RULES]", port: 22, iptables: open, nftables: open},
-		{guest: "[OPTIONS];enable: true", port: 80, iptables: open, nftables: unknown},
+		{guest: "[OPTIONS];enable: true", port: 80, iptables: open, nftables: blocked},
+		{guest: "[OPTIONS];enable: ON", port: 80, iptables: open, nftables: blocked},
+		{guest: "[OPTIONS];enable : 1", port: 80, iptables: open, nftables: blocked},
+		{guest: "[OPTIONS];ENABLE: 1", port: 80, iptables: blocked, nftables: open},
+		{guest: "[OPTIONS];dhcp: 1", port: 80, iptables: open, nftables: open},
+		{guest: on + "enable: no", port: 80, iptables: blocked, nftables: unknown},
+		{guest: on + "policy_in : ACCEPT", port: 80, iptables: blocked, nftables: open},
+		{guest: on + "dhcp: off;policy_in: ACCEPT", port: 68, udp: true, iptables: open, nftables: blocked},
+		{guest: on + "ipfilter: yes", port: 80, out: true, iptables: open, nftables: blocked},
+		{host: "enable: false", port: 80, iptables: blocked, nftables: open},
+		{host: "enable: No", port: 80, iptables: blocked, nftables: open},
+		{host: "enable: yes", port: 80, iptables: blocked, nftables: blocked},
+		{host: "enable: 2", port: 80, iptables: blocked, nftables: unknown},
 		{guest: "[OPTIONS];enable: 0", port: 80, iptables: open, nftables: open},
 		{guest: guest + "IN SMB(ACCEPT)", port: 445, iptables: open, nftables: open},
 		{guest: guest + "IN HTTP/3(ACCEPT)", port: 443, udp: true, iptables: open, nftables: unknown},
@@ -123,7 +135,7 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		expect("nftables", bothPackages, c.nftables)
 		expect("nftables is not installed", bothPackages[:1], c.iptables)
 		expect("packages unread", nil, common)
-		f.hostFile().nftables = false
+		f.hostFile().ofIptables.nftables = false
 		expect("iptables", bothPackages, c.iptables)
 		f.Config.inboundOnly = true
 		if c.out {

@@ -32,13 +32,11 @@ func (f Filter) chain(b backend, d direction, t Target) *chain {
 	cluster := &f.Config.cluster
 	ch := &chain{scope: scope{b, cluster, f.Config.guests[f.VMID], network(f.Node.Network)}, direction: d, target: t}
 	// iptables applies the blacklist to every firewall bridge. nftables has no such set.
-	if b == iptables && d == inbound && len(f.Config.blacklist) > 0 && cluster.isOn() && (f.VMID != 0 || f.isOn()) {
+	if b == iptables && d == inbound && len(f.Config.blacklist) > 0 && cluster.isOn() && (f.VMID != 0 || f.isOnWith(b)) {
 		ch.add(step{drop, f.Config.blacklist, always, "the IP set blacklist in cluster.fw"})
 	}
 	switch {
-	case !f.isOn() && b == nftables:
-		ch.fault = f.SwitchDoubt()
-	case !f.isOn():
+	case !f.isOnWith(b):
 	case f.VMID != 0:
 		ch.addGuestDefaults()
 		ch.addRules(f.policyFile())
@@ -51,14 +49,14 @@ func (f Filter) chain(b backend, d direction, t Target) *chain {
 		ch.addRules("cluster.fw", cluster)
 		ch.addIptablesDefaults(f.Node)
 	}
-	if f.isOn() || len(ch.steps) > 0 {
+	if f.isOnWith(b) || len(ch.steps) > 0 {
 		ch.checkSyntax("cluster.fw", cluster)
 		if b == nftables { // it loads the rules of a node and its guests together
 			ch.checkSyntax("host.fw", f.hostFile())
 		}
 		ch.fault = cmp.Or(ch.fault, f.Node.fault(b))
 	}
-	ch.add(f.policy(d))
+	ch.add(f.policy(b, d))
 	return ch
 }
 
@@ -88,7 +86,7 @@ func (ch *chain) addGuestDefaults() {
 
 func (ch *chain) addDHCP() {
 	s := step{accept, everyAddress, always, "DHCP"}
-	if ch.guest.noDHCP {
+	if ch.guest.options(ch.backend).noDHCP {
 		s.action, s.match = drop, when(ch.backend == nftables)
 	}
 	ch.addBuiltIn(inbound, macro{udp: "68"}, s)
@@ -99,7 +97,7 @@ func (ch *chain) addDHCP() {
 // alone turns that on.
 func (sc scope) hasIPFilter(device string) bool {
 	_, hasSet := sc.entries(sc.guest, "ipfilter-"+device)
-	return sc.guest.ipFilter || hasSet && sc.backend == iptables
+	return sc.guest.options(sc.backend).ipFilter || hasSet && sc.backend == iptables
 }
 
 func (ch *chain) addIPFilter() {

@@ -5,6 +5,7 @@ package firewall
 import (
 	"errors"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,14 +24,14 @@ type Config struct {
 }
 
 type file struct {
-	enabled                    *bool
-	hasOptions                 bool
-	policies                   [2]action // by direction
-	noDHCP, ipFilter, nftables bool
-	rules                      []rule
-	aliases                    map[string]string
-	sets                       map[string][]entry
-	groups                     map[string][]rule
+	// Each backend skips or rejects some spellings of the other. Those of iptables decide which one runs.
+	ofIptables, ofNftables options
+	optionKeys             []string
+	isCluster              bool
+	rules                  []rule
+	aliases                map[string]string
+	sets                   map[string][]entry
+	groups                 map[string][]rule
 	// written holds the text of all enabled rules by security group, and the file's own under "".
 	written map[string][]string
 	// definedAt holds the line of each alias, and of each set as +NAME.
@@ -45,6 +46,23 @@ type file struct {
 
 	section, name string // where parsing has got to
 	line          int
+}
+
+type options struct {
+	enabled                    *bool
+	policies                   [2]action // by direction
+	noDHCP, ipFilter, nftables bool
+}
+
+// options returns the defaults for a file that does not exist.
+func (f *file) options(b backend) options {
+	switch {
+	case f == nil:
+		return options{}
+	case b == nftables:
+		return f.ofNftables
+	}
+	return f.ofIptables
 }
 
 // An entry is a line of a file, usually of an IP set.
@@ -93,7 +111,7 @@ var (
 //	/etc/pve/firewall/101.fw:IN SSH(ACCEPT) -source +dc/admins -log nolog #
 func Parse(out []byte) (*Config, []parse.Note, error) {
 	c, err := parseFiles(out)
-	if err == nil && c.cluster.enabled == nil {
+	if err == nil && c.cluster.ofIptables.enabled == nil {
 		return nil, nil, errors.New("the options of cluster.fw are missing")
 	}
 	return c, nil, err
@@ -101,7 +119,7 @@ func Parse(out []byte) (*Config, []parse.Note, error) {
 
 func parseFiles(out []byte) (*Config, error) {
 	text, inboundOnly := strings.CutPrefix(string(out), parse.InboundRulesOnly)
-	c := &Config{nodes: map[string]*file{}, guests: map[int]*file{}, inboundOnly: inboundOnly}
+	c := &Config{cluster: file{isCluster: true}, nodes: map[string]*file{}, guests: map[int]*file{}, inboundOnly: inboundOnly}
 	for line := range strings.Lines(text) {
 		m := outputLine.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
 		if m == nil {
@@ -145,11 +163,8 @@ func (f *file) read(line string) {
 	}
 	switch f.section {
 	case "options":
-		if !commented { // the firewall rejects an option with a comment
-			f.readOption(line)
-		}
-		key, _, _ := strings.Cut(line, ":")
-		f.noteIrregular(entry{line, f.line}, commented || key != strings.ToLower(key))
+		// Both backends reject an option with a comment.
+		f.noteIrregular(entry{line, f.line}, commented || !f.readOption(line))
 	case "aliases":
 		if fields := strings.Fields(line); len(fields) == 2 {
 			f.aliases[strings.ToLower(fields[0])] = fields[1]
@@ -218,28 +233,51 @@ func (f *file) startSection(kind, spelling string, commented bool) {
 		f.groups[name], f.spelling[name] = []rule{}, spelling
 	case "options", "aliases", "rules":
 		f.malformed = f.malformed || commented || name != ""
-		f.hasOptions = f.hasOptions || section == "options"
 	default:
 		f.malformed = true
 	}
 }
 
-func (f *file) readOption(line string) {
-	key, value, _ := strings.Cut(line, ":")
-	value = strings.TrimSpace(value)
-	switch strings.ToLower(key) {
+// switchWords are the values that nftables takes for a switch, in any case.
+var switchWords = map[string]string{"0": "0", "false": "0", "no": "0", "off": "0", "1": "1", "true": "1", "yes": "1", "on": "1"}
+
+// readOption returns false if nftables rejects the line, or overlooks it for its capitals.
+func (f *file) readOption(line string) (isRegular bool) {
+	key, value, isOption := strings.Cut(line, ":")
+	if !isOption {
+		return true
+	}
+	value = strings.ToLower(strings.TrimSpace(value))
+	isPolicy := strings.HasPrefix(strings.ToLower(key), "policy_")
+	_, notNumber := strconv.Atoi(value)
+	if isPolicy || switchWords[value] == value || notNumber == nil && f.isCluster {
+		f.ofIptables.set(strings.ToLower(key), value)
+	}
+	if key = strings.TrimSpace(key); !isPolicy {
+		value = switchWords[value]
+	}
+	if value == "" || slices.Contains(f.optionKeys, key) {
+		return false
+	}
+	f.optionKeys = append(f.optionKeys, key)
+	f.ofNftables.set(key, value)
+	return key == strings.ToLower(key)
+}
+
+func (o *options) set(key, value string) {
+	switch key {
 	case "enable":
-		f.enabled = new(value == "1") // a larger number is a time, and expires after a minute
+		o.enabled = new(value == "1") // in cluster.fw, a larger number is a time, and expires after a minute
 	case "dhcp":
-		f.noDHCP = value == "0"
+		o.noDHCP = value == "0"
 	case "policy_in":
-		f.policies[inbound] = action(strings.ToUpper(value))
+		o.policies[inbound] = action(strings.ToUpper(value))
 	case "policy_out":
-		f.policies[outbound] = action(strings.ToUpper(value))
+		o.policies[outbound] = action(strings.ToUpper(value))
 	case "ipfilter":
-		f.ipFilter = value == "1"
+		o.ipFilter = value == "1"
 	case "nftables":
-		f.nftables = value == "1"
+		o.nftables = value == "1"
 	}
 }
 

@@ -53,7 +53,7 @@ func (f Filter) Summary() Summary {
 	backends := f.backends()
 	summary := Summary{
 		Enabled: true, Reason: f.chain(backends[0], inbound, Target{}).fault,
-		PolicyIn: string(f.policy(inbound).action), PolicyOut: string(f.policy(outbound).action),
+		PolicyIn: string(f.policy(backends[0], inbound).action), PolicyOut: string(f.policy(backends[0], outbound).action),
 	}
 	if len(backends) == 1 {
 		summary.Backend = string(backends[0])

@@ -3,11 +3,14 @@ package firewall
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
 
+	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/show"
 )
@@ -37,6 +40,8 @@ type Filter struct {
 	VMID int
 }
 
+const backendsDiffer = "iptables and nftables differ here, and the backend in use could not be read"
+
 var (
 	privateNetworks, _ = parseAddresses("10.0.0.0/8,100.64.0.0/10,172.16.0.0/12,192.168.0.0/16")
 	// noClients are the addresses from which no other machine connects.
@@ -45,27 +50,42 @@ var (
 	outboundUnread = services.ReachUnknown.Because("outbound rules were not read, because the recording is too old")
 )
 
-func (f *file) isOn() bool { return f != nil && f.enabled != nil && *f.enabled }
+// isOn is for cluster.fw. Unless pve-firewall finds it enabled, that stops nftables too.
+func (f *file) isOn() bool { return model.ValueOr(f.ofIptables.enabled, false) }
 
-// isOn reports whether the machine's own rules and policies apply.
-func (f Filter) isOn() bool {
+// isOnWith reports whether the machine's own rules and policies apply under a backend.
+func (f Filter) isOnWith(b backend) bool {
 	if f.VMID != 0 {
-		return f.Config.cluster.isOn() && f.Config.guests[f.VMID].isOn()
+		return f.Config.cluster.isOn() && model.ValueOr(f.Config.guests[f.VMID].options(b).enabled, false)
 	}
-	return f.Config.cluster.isOn() && (f.hostFile().enabled == nil || f.hostFile().isOn())
+	return f.Config.cluster.isOn() && model.ValueOr(f.hostFile().options(b).enabled, true)
 }
+
+// isOn reports whether they do under any backend that may be in use.
+func (f Filter) isOn() bool { return slices.ContainsFunc(f.backends(), f.isOnWith) }
 
 // MayFilterMACs reports whether a guest may send only from the MAC addresses of its devices. The option macfilter is not read.
 func (f Filter) MayFilterMACs() bool { return f.VMID != 0 && f.isOn() }
 
-// SwitchDoubt says why a guest's firewall that seems to be off may be on, or is "". nftables also
-// takes a word such as true for that switch, and only numbers leave the node.
+// SwitchDoubt says why it is unknown whether the machine's firewall is on, or is "".
 func (f Filter) SwitchDoubt() string {
-	own := f.Config.guests[f.VMID]
-	if !slices.Contains(f.backends(), nftables) || !f.Config.cluster.isOn() || own == nil || !own.hasOptions || own.enabled != nil {
-		return ""
+	return show.If(len(f.backends()) > 1 && f.isOnWith(iptables) != f.isOnWith(nftables), backendsDiffer)
+}
+
+// AsNftablesReads corrects what is known of a guest's firewall, if its node is set to use nftables.
+func (c *Config) AsNftablesReads(node string, vmid int, own parse.Firewall) parse.Firewall {
+	if !c.nodes[node].options(iptables).nftables || c.guests[vmid] == nil {
+		return own
 	}
-	return fmt.Sprintf("the options in %d.fw have neither enable: 0 nor enable: 1", f.VMID)
+	o := c.guests[vmid].ofNftables
+	own.On = model.ValueOr(o.enabled, false)
+	own.Options = &parse.FirewallOptions{AcceptsInput: o.policies[inbound] == accept, BlocksDHCP: o.noDHCP, IPFilter: o.ipFilter}
+	for _, name := range slices.Sorted(maps.Keys(c.guests[vmid].sets)) {
+		if device, isFilter := strings.CutPrefix(name, "ipfilter-"); isFilter {
+			own.Options.FilterSets = append(own.Options.FilterSets, device)
+		}
+	}
+	return own
 }
 
 func (f Filter) policyFile() (string, *file) {
@@ -75,13 +95,13 @@ func (f Filter) policyFile() (string, *file) {
 	return "cluster.fw", &f.Config.cluster
 }
 
-func (f Filter) policy(d direction) step {
-	if !f.isOn() {
+func (f Filter) policy(b backend, d direction) step {
+	if !f.isOnWith(b) {
 		return step{action: accept, peers: everyAddress, match: always}
 	}
 	name, own := f.policyFile()
 	defaults := [...]action{inbound: drop, outbound: accept}
-	policy := cmp.Or(own.policies[d], defaults[d])
+	policy := cmp.Or(own.options(b).policies[d], defaults[d])
 	return step{policy, everyAddress, always, fmt.Sprintf("the %s policy %s in %s", d, policy, name)}
 }
 
@@ -92,7 +112,7 @@ func (f Filter) evaluate(d direction, t Target, peers spans) outcome {
 	for _, b := range backends[1:] {
 		other := f.chain(b, d, t).outcome(peers)
 		o.least, o.most = o.least.within(other.least), union(o.most, other.most)
-		o.doubt = cmp.Or(o.doubt, "iptables and nftables differ here, and the backend in use could not be read")
+		o.doubt = cmp.Or(o.doubt, backendsDiffer)
 	}
 	return o
 }
@@ -165,9 +185,11 @@ func (f Filter) passes(d direction, t Target, peer netip.Addr) services.Verdict 
 // Outbound sums up the outgoing connections of a machine. They are blocked if each needs a rule,
 // and restricted if a rule refuses some.
 func (f Filter) Outbound() services.Verdict {
-	switch policy := f.policy(outbound); {
+	switch policy := f.policy(f.backends()[0], outbound); {
 	case !f.isOn():
 		return services.Allowed
+	case f.SwitchDoubt() != "":
+		return services.ReachUnknown.Because(f.SwitchDoubt())
 	case f.Config.inboundOnly:
 		return outboundUnread
 	case policy.action != accept:
