@@ -211,8 +211,8 @@ var programs = []program{
 		why: "Prints metadata.",
 	},
 	{
-		name: "ls", options: "-l -n -R -b --time-style=FORMAT --ignore=NAME", operands: lines{"PATH"},
-		why: "Prints metadata.",
+		name: "ls", options: "-l -n -d -R -b -Q --time-style=FORMAT --ignore=NAME",
+		operands: lines{"PATH..."}, why: "Prints metadata.",
 	},
 	{
 		name: "du",

@@ -40,6 +40,12 @@ const changedFileFormat = `%Cs %Cz %Ts %y %m %U %u /%P\n`
 
 const timeZoneFormat = `zone %l\n`
 
+// linkPlaces matches where a symlink can be on the way to a mount point.
+const linkPlaces = searchRoot + `([^./[:cntrl:]][^/[:cntrl:]]*` +
+	`|(opt|srv|home|root|mnt|data|docker|compose|stacks|apps?|var)(/[^./[:cntrl:]][^/[:cntrl:]]*){1,3})`
+
+const linkFormat = `link /%P\t%l\n`
+
 // packageChangePattern matches a line of dpkg's log: time, action, package and two versions.
 const packageChangePattern = packageLogPattern + `[a-z0-9.+:-]+( [A-Za-z0-9.+:~<>-]+){2}$`
 

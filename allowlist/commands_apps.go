@@ -77,12 +77,13 @@ var appCommands = []Form{
 	{
 		ID:  "host-database-files",
 		Why: "Databases that the containers on a host or in its LXC guests would lose",
-		Reveals: "Path, size and time of files that are named like databases, near the top of the " +
-			"root filesystem of a process; no contents",
+		Reveals: "Path, size and time of files that are named like databases or .pxarexclude, " +
+			"near the top of the root filesystem of a process; no contents",
 		Argv: argv{
 			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "9", "-xdev",
 			"-regextype", "posix-extended",
 			"-type", "f", "-regex", databaseNames, "-printf", `%Ts %s %p\0`,
+			"-o", "-name", ".pxarexclude", "-printf", `excludes %s %p\0`,
 			"-o", "-regex", anonymousVolumes, "-o", "-regex", withoutDatabases, "-prune",
 		},
 

@@ -47,6 +47,8 @@ var bundleCommands = []Form{
 			"-o", "-regex", timeZonePattern, "-printf", timeZoneFormat,
 			"-o", "-regex", landmarkPattern, "-printf", changedFileFormat,
 			"-o", "-regex", changedFilePattern, "-ctime", "-7", "-printf", changedFileFormat,
+			"-o", "-type", "l", "-regex", linkPlaces, "-not", "-lname", "*[[:cntrl:]]*",
+			"-printf", linkFormat,
 			"-o", "-regex", searchedDirectoryPattern, "-o", "-prune",
 		},
 

@@ -95,6 +95,8 @@ var busyBoxCommands = []Form{
 			"timeout", "8", "find", "/", "/mnt/data/supervisor/homeassistant", "-maxdepth", "6", "-xdev",
 			"-path", "*[![:print:]]*", "-prune",
 			"-o", "-regex", unsearchedPaths, "-prune",
+			"-o", "-type", "l", "-not", "-path", "/etc/*", "-not", "-name", ".*",
+			"-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
 			"-o", "-not", "-regex", searchedPaths, "-prune",
 			"-o", "-not", "-regex", landmarkPaths, "-not", "-ctime", "-7",
 			"-o", "-not", "-regex", landmarkPaths, "-not", "-regex", changedFilePaths,

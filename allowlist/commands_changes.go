@@ -8,7 +8,7 @@ var changeCommands = []Form{
 		Why: "Configuration that changed in a container",
 		Reveals: "Path, owner, mode and times of Compose files, of what changed in /etc in the " +
 			"last week, and of configuration files that did in /opt, /srv, /home, /root and " +
-			"similar places; the time zone; no contents",
+			"similar places; symlinks there with their targets; the time zone; no contents",
 		Argv: argv{
 			"/usr/bin/find", "/proc/{pid}/root/", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
 			"-maxdepth", "7", "-xdev", "-regextype", "posix-extended",
@@ -16,6 +16,8 @@ var changeCommands = []Form{
 			"-o", "-regex", timeZonePattern, "-printf", timeZoneFormat,
 			"-o", "-regex", landmarkPattern, "-printf", changedFileFormat,
 			"-o", "-regex", changedFilePattern, "-ctime", "-7", "-printf", changedFileFormat,
+			"-o", "-type", "l", "-regex", linkPlaces, "-not", "-lname", "*[[:cntrl:]]*",
+			"-printf", linkFormat,
 			"-o", "-regex", searchedDirectoryPattern, "-o", "-prune",
 		},
 
@@ -35,6 +37,8 @@ var changeCommands = []Form{
 			"-o", "-regex", timeZonePattern, "-printf", timeZoneFormat,
 			"-o", "-regex", landmarkPattern, "-printf", changedFileFormat,
 			"-o", "-regex", changedFilePattern, "-ctime", "-7", "-printf", changedFileFormat,
+			"-o", "-type", "l", "-regex", linkPlaces, "-not", "-lname", "*[[:cntrl:]]*",
+			"-printf", linkFormat,
 			"-o", "-regex", searchedDirectoryPattern, "-o", "-prune",
 		},
 
@@ -53,6 +57,8 @@ var changeCommands = []Form{
 			"-o", "-regex", timeZonePattern, "-printf", timeZoneFormat,
 			"-o", "-regex", landmarkPattern, "-printf", changedFileFormat,
 			"-o", "-regex", changedFilePattern, "-ctime", "-7", "-printf", changedFileFormat,
+			"-o", "-type", "l", "-regex", linkPlaces, "-not", "-lname", "*[[:cntrl:]]*",
+			"-printf", linkFormat,
 			"-o", "-regex", searchedDirectoryPattern, "-o", "-prune",
 		},
 

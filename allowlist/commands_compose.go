@@ -60,9 +60,17 @@ const (
 	dockerdSockets = `docker/(metrics\.sock|libnetwork/)`
 
 	// The device and inode tell which file a symlink leads to.
-	foundFormat      = `file %Y %d %i %n`
-	targetFormat     = `target %Y %d %i %n`
+	foundFormat      = `file %Y %d %i %Z %n`
+	targetFormat     = `target %Y %d %i %Z %n`
 	unsearchedFormat = `unsearched %Y %n`
+	excludesFormat   = `excludes %s %n`
+	// A restore or a chown of the whole machine changes all files of its system.
+	systemFormat = `system %Z`
+
+	// volumeOptions matches the file in which Docker keeps a volume's options. Of those, volumeDevice
+	// matches a device that is a local path. It also matches the first brace, so that grep succeeds.
+	volumeOptions = volumeRoots + visibleName + `/opts\.json`
+	volumeDevice  = `^[{]|"MountDevice":"/[^/"][^"]*"`
 
 	volumeTemplate = `{"volume":{{json .Name}},"driver":{{json .Driver}},` +
 		`"path":{{json .Mountpoint}},` +
@@ -83,7 +91,7 @@ const (
 // What stacks leave on a machine besides their containers. The search has no free path. It opens
 // only regular files, and -xdev keeps it on the root filesystem and that of Docker's volumes. It
 // reports symlinks and Btrfs subvolumes (inode 256), which could hide a file, and follows a symlink
-// only for the time of an input.
+// only for the times of an input. ls -Q escapes what could forge a line.
 //
 // BusyBox's grep rejects -P, so that only paths, times and keywords are printed there. Its find
 // starts no further program after one has failed, so those come first. -type p is never true.
@@ -96,13 +104,20 @@ var composeCommands = []Form{
 		Reveals: "Paths and times of YAML and env files, symlinks and mounts in the usual " +
 			"places of stacks; of Compose files, names of projects and services, images, ports, " +
 			"fixed addresses, paths of further inputs, and whether some other keys are set; " +
-			"of env files, ports and private addresses without their names",
+			"of env files, ports and private addresses without their names; targets of " +
+			"symlinks, local paths that volumes are bound to, and paths of .pxarexclude files",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+			"-o", "-type", "l", "-not", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
+			"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
+			"-o", "-path", "/etc/*.conf", "-type", "f",
+			"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
+			"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+			"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
@@ -158,6 +173,12 @@ var composeCommands = []Form{
 
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+			"-o", "-type", "l", "-not", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
+			"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
+			"-o", "-path", "/etc/*.conf", "-type", "f",
+			"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
+			"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+			"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
@@ -198,6 +219,12 @@ var composeCommands = []Form{
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+			"-o", "-type", "l", "-not", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
+			"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
+			"-o", "-path", "/etc/*.conf", "-type", "f",
+			"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
+			"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+			"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
@@ -240,6 +267,12 @@ var composeCommands = []Form{
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+			"-o", "-type", "l", "-not", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
+			"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
+			"-o", "-path", "/etc/*.conf", "-type", "f",
+			"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
+			"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+			"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",
@@ -280,6 +313,12 @@ var composeCommands = []Form{
 			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+			"-o", "-type", "l", "-not", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
+			"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
+			"-o", "-path", "/etc/*.conf", "-type", "f",
+			"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
+			"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+			"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 			"-o", "-not", "-regex", ComposePlaces, "-prune",
 			"-o", "-path", "*[[:cntrl:]]*", "-prune",

@@ -17,6 +17,7 @@ var (
 	composeFilters = argv{
 		composeWords, composeFilterBy2, composeFilterBy4,
 		composeKeywords, composeVariables, composeClaims, composeReferences, envClaims,
+		volumeDevice,
 	}
 	composeStarts = argv{"/", "/{top}", "/{parent}/{mount}"}
 )

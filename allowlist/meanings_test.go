@@ -65,6 +65,8 @@ var pathMeanings = map[string]string{
 	changedFilePattern: "anything below `/etc`, the database of apk or RPM, or a configuration file " +
 		"(such as `.env`, `*.yml` or `*.conf`) in the places that are searched for Compose files",
 	searchedDirectoryPattern: "a directory that can lead to those files",
+	linkPlaces:               "a visible name in `/`, or up to three levels below `/var` or a place of Compose files",
+	volumeOptions:            "that of the file with the options of one of Docker's volumes",
 
 	databaseNames:    "that of `PG_VERSION`, `ibdata1`, `WiredTiger`, `*.db`, `*.sqlite` or `*.sqlite3`",
 	anonymousVolumes: "in or on the way to an anonymous volume of Docker, at most three levels deep",
@@ -103,6 +105,7 @@ var filterMeanings = map[string]string{
 	composeFilterBy4:      "the same keys of one that is indented by four",
 	composeMounts:         "the path and type of each mount in the places of stacks",
 	volumesOnDemand:       "an automount at or above Docker's volumes",
+	volumeDevice:          "its first brace, and the volume's `device` if that is a local path",
 	dockerdSockets:        "a socket of a running Docker daemon",
 	volumeTemplate:        "the name, driver and directory of each volume, and its Compose labels for the project and the volume",
 	anyImageTemplate:      "the ID, name, tag, digest and date of each image",
@@ -214,7 +217,7 @@ var directiveMeanings = map[string]string{
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",
 	"find %D": "device number", "find %F": "type of filesystem",
-	"stat %d": "device number", "stat %i": "inode number",
+	"stat %Z": "change time", "stat %d": "device number", "stat %i": "inode number",
 	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path", "stat %N": "path with any link target",
 }
 

@@ -103,6 +103,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return inputs(c), "its first " + c.value("-c") + " bytes, **unfiltered**"
 	case c.program == "stat" && c.has("-L"):
 		return "the metadata of what " + inputs(c) + " leads to", s.format("stat", c.value("-c"))
+	case c.program == "ls" && c.has("-d"):
+		return "the metadata of " + inputs(c), "its mode, owner's IDs, size, modification time, path and link target"
 	case c.program == "stat":
 		return "the metadata of " + inputs(c), s.format("stat", c.value("-c"))
 	case c.program == "df" && c.has("-t"):

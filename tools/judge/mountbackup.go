@@ -24,6 +24,8 @@ type GuestFiles struct {
 	Backup   *model.GuestBackup
 	Findings []*Finding
 	Defaults *parse.VzdumpDefaults // of its node; nil where they were not read
+	// Excludes are needed only if [GuestFiles.ObeysPxarExcludes].
+	Excludes model.PxarExcludes
 
 	guest model.Guest
 	kept  *model.Backups
@@ -38,6 +40,15 @@ func (g *GuestFiles) Judge(r BackupReport, guest model.Guest) {
 	if g.Backup, g.Findings = r.Of(guest.VMID); g.Backup != nil {
 		g.guest, g.kept, g.Defaults = guest, r.Kept, r.Kept.Sites[guest.Node].Defaults
 	}
+}
+
+// ObeysPxarExcludes reports whether the newest backup is one of a container to Proxmox Backup Server.
+func (g GuestFiles) ObeysPxarExcludes() bool {
+	if g.Kind != "lxc" || g.Backup == nil {
+		return false
+	}
+	storage := g.kept.Storage(g.Backup.NewestStorage)
+	return storage != nil && storage.Type == "pbs"
 }
 
 // BackupOf judges one mount of a container; inUse says that a container which
@@ -134,10 +145,12 @@ func (g GuestFiles) archived(b *model.MountBackup, src string, made *time.Time) 
 			" old, and the containers that use it were created later, so the data may be newer"
 	case g.Kind != "lxc" && g.untraced(b, g.traced) != "":
 		return model.BackupUnknown, g.untraced(b, g.traced)
+	case g.ObeysPxarExcludes() && g.Excludes.Doubt(src) != "":
+		return model.BackupUnknown, g.Excludes.Doubt(src)
 	}
 	b.Archive, b.ArchiveAt, b.ArchiveAgeS = r.NewestVolume, r.NewestAt, r.NewestAgeS
-	if storage := g.kept.Storage(r.NewestStorage); storage != nil && storage.Type == "pbs" && g.Kind == "lxc" {
-		b.Assumes = "no .pxarexclude file in the guest excludes it"
+	if g.ObeysPxarExcludes() {
+		b.Assumes = "no .pxarexclude file outside the searched places excludes it"
 	}
 	said := fmt.Sprintf("%s was backed up %s", b.GuestVolume, show.Ago(*r.NewestAgeS))
 	return model.BackupYes, show.Join("; ", said, r.Reason)

@@ -55,18 +55,28 @@ func storageReport(t *Target, target string) (report *parse.RRDStorage, isStorag
 	return t.View.State.RRD.Storages[parse.StorageOn{Node: t.Node, Storage: id}], true
 }
 
+var symlinksSource = NewSource("host-changed-files", parse.ReadSymlinks)
+
 // missingMounts returns the entries of a node's fstab that should be mounted, and are not.
 func missingMounts(t *Target) []parse.NodeFstabEntry {
 	fstab := nodeConfigSource.Get(t).Fstab
-	unmounted := facts.UnmountedOnNode(
-		show.Each(fstab, func(e parse.NodeFstabEntry) parse.SystemMount {
-			return parse.SystemMount{Target: e.Target, Type: e.Type, OnDemand: e.OnDemand}
-		}),
-		show.Each(MountsSource.Get(t), func(m parse.Mount) facts.Mount { return facts.Mount{Target: m.Target, Type: m.Type} }),
-	)
-	return show.Only(fstab, func(e parse.NodeFstabEntry) bool {
-		return !e.OnDemand && slices.ContainsFunc(unmounted, func(m facts.Mount) bool { return m.Target == e.Target })
-	})
+	missingWith := func(links parse.Symlinks) []parse.NodeFstabEntry {
+		unmounted := facts.UnmountedOnNode(
+			show.Each(fstab, func(e parse.NodeFstabEntry) parse.SystemMount {
+				return parse.SystemMount{Target: e.Target, Type: e.Type, OnDemand: e.OnDemand}
+			}),
+			show.Each(MountsSource.Get(t), func(m parse.Mount) facts.Mount { return facts.Mount{Target: m.Target, Type: m.Type} }),
+			func() parse.Symlinks { return links },
+		)
+		return show.Only(fstab, func(e parse.NodeFstabEntry) bool {
+			return !e.OnDemand && slices.ContainsFunc(unmounted, func(m facts.Mount) bool { return m.Target == e.Target })
+		})
+	}
+	if missingWith(nil) == nil {
+		return nil
+	}
+	links, _ := symlinksSource.Try(t) // without them, paths count as written
+	return missingWith(links)
 }
 
 func unmountedEntry(t *Target, entry parse.NodeFstabEntry) *Finding {

@@ -26,6 +26,24 @@ const (
 	ArchiverPBS
 )
 
+// PxarExcludes are the .pxarexclude files of a container, whose patterns the PBS client applies
+// below their directories. The patterns are never read.
+type PxarExcludes struct {
+	Files     []string
+	HasFailed bool
+}
+
+// Doubt says why a backup to Proxmox Backup Server may lack some of the directory src, or is "".
+func (e PxarExcludes) Doubt(src string) string {
+	for _, file := range e.Files {
+		dir := strings.TrimSuffix(file, ".pxarexclude")
+		if inside := strings.TrimSuffix(src, "/") + "/"; strings.HasPrefix(inside, dir) || strings.HasPrefix(dir, inside) {
+			return show.ID(show.Clean(file)) + " may exclude some or all of it"
+		}
+	}
+	return show.If(e.HasFailed, "the search for .pxarexclude files, which may exclude it, has failed")
+}
+
 // An exclusion says how much of a directory a pattern excludes.
 type exclusion int
 

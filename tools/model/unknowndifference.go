@@ -42,6 +42,7 @@ const (
 	UnknownBehindStop    UnknownCause = "behind_link_or_mount"
 	UnknownByInputs      UnknownCause = "inputs_not_read"
 	UnknownByTime        UnknownCause = "time_not_usable"
+	UnknownByTouch       UnknownCause = "file_touched"
 	UnknownByVariable    UnknownCause = "path_has_variable"
 	UnknownByOverride    UnknownCause = "other_files_differ"
 	UnknownByCopy        UnknownCause = "container_copied"
@@ -67,6 +68,8 @@ func (c UnknownCause) reason(file string) string {
 		return "which further files " + file + " uses could not be read"
 	case UnknownByTime:
 		return "the time of " + file + " is unset or in the future"
+	case UnknownByTouch:
+		return file + " has an old time, but was replaced or given an owner or mode after the containers were made"
 	case UnknownByVariable:
 		return "a variable decides whether " + file + " is an input"
 	case UnknownByOverride:

@@ -7,17 +7,22 @@ import (
 
 // Unmounted returns the entries of fstab that the mount table lacks, if that table was read.
 //
-// The kernel resolves symlinks, so /data/nas can appear as /srv/data/nas. Neither links nor sources
-// are read. A mount with the same ending therefore counts, unless another entry accounts for it.
+// The kernel resolves symlinks, so /data/nas can appear as /srv/data/nas. Sources are not read, and
+// not every link is. A mount with the same ending therefore counts, unless another entry accounts for it.
 func (s GuestSystem) Unmounted() (entries []SystemMount) {
 	if s.Mounts == nil {
 		return nil
 	}
+	written := s.Fstab
+	s.Fstab = slices.Clone(written)
+	for i, entry := range written {
+		s.Fstab[i].Target = s.Links.Resolve(entry.Target)
+	}
 	owners := s.mountOwners()
-	for _, entry := range s.Fstab {
+	for i, entry := range s.Fstab {
 		mayBeOwn := func(m SystemMount) bool { return len(owners[m.Target]) <= len(entry.Target) }
 		if !slices.ContainsFunc(s.candidates(entry), mayBeOwn) {
-			entries = append(entries, entry)
+			entries = append(entries, written[i])
 		}
 	}
 	return entries

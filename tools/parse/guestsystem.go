@@ -29,7 +29,9 @@ type OSRelease struct{ ID, Version string }
 type GuestSystem struct {
 	Mounts []SystemMount // nil if the mount table was not read
 	Fstab  []SystemMount
-	OS     OSRelease
+	// Links are read only if an entry of Fstab seems not to be mounted.
+	Links Symlinks
+	OS    OSRelease
 }
 
 // GuestSystems is the output of one of lxc-mount-tables, lxc-system-files, lxc-os-release,

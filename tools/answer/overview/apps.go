@@ -80,7 +80,7 @@ func (m *appMachine) read(s *session.Session) (natives []apps.Native) {
 		_ = m.place.Reach() // before the reads share the place; each of them meets the failure again
 		m.files.Kind, m.files.Config = guest.Type, guest.Config
 		reads = append(reads,
-			func() { m.files.Judge(m.from.Backups(guest.In), guest.Guest) },
+			func() { m.readBackups(s) },
 			func() { m.files.VM = appread.ReadVMMounts(s, m.place, m.Host) },
 			func() {
 				if m.Kind == services.LXC && len(m.Runtimes) > 0 {
@@ -91,6 +91,18 @@ func (m *appMachine) read(s *session.Session) (natives []apps.Native) {
 	}
 	concurrent.Together(reads...)
 	return natives
+}
+
+func (m *appMachine) readBackups(s *session.Session) {
+	guest := m.place.Guest
+	if m.files.Judge(m.from.Backups(guest.In), guest.Guest); !m.files.ObeysPxarExcludes() {
+		return
+	}
+	place := docker.NewDockerPlace(guest)
+	if slices.Contains(m.Runtimes, services.Docker) {
+		docker.ReadContainers(s.Isolated(), []*docker.DockerPlace{place}) // the survey has sent those commands
+	}
+	m.files.Excludes = appread.FindPxarExcludes(s, place)
 }
 
 func (m *appMachine) addAll(natives []apps.Native) {

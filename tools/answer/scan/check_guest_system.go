@@ -1,6 +1,8 @@
 package scan
 
 import (
+	"slices"
+
 	"strings"
 
 	"pvelens/tools/collect/guestos"
@@ -43,6 +45,9 @@ func checkGuestSystem(t *Target) []*judge.Finding {
 		release, err := lxc.ReadLinkedOSRelease(t.Session, t.Entry, t.Place)
 		t.Miss(err)
 		system.OS = release
+	}
+	if slices.ContainsFunc(system.Unmounted(), func(m parse.SystemMount) bool { return m.IsShare() && !m.OnDemand }) {
+		system.Links = guestos.ReadSymlinks(t.Session, t.Entry, t.Place)
 	}
 	out := t.Judge.GuestSystem(guest, system, guestJournal{t})
 	if guest.Row.Type == "lxc" {

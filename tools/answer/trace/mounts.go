@@ -64,8 +64,12 @@ func (w *walk) mayUseMount(mountPoint string) bool {
 // disks, and shares with noauto or an automount. Those are no fault unless something uses them.
 func (w *walk) checkUnmountedSources() {
 	system := w.world.systemOf(w.target.Machine)
-	withoutAutomount := system.Unmounted()
-	system.Mounts = slices.DeleteFunc(slices.Clone(system.Mounts), func(m parse.SystemMount) bool { return m.Type == "autofs" })
+	all := system.Mounts
+	system.Mounts = slices.DeleteFunc(slices.Clone(all), func(m parse.SystemMount) bool { return m.Type == "autofs" })
+	if slices.ContainsFunc(system.Unmounted(), func(m parse.SystemMount) bool { return w.mayUseMount(m.Target) }) {
+		system.Links = w.world.symlinksOf(w.target.Machine)
+	}
+	withoutAutomount := parse.GuestSystem{Mounts: all, Fstab: system.Fstab, Links: system.Links}.Unmounted()
 	for _, entry := range system.Unmounted() {
 		isReported := slices.ContainsFunc(w.seen, func(o observation) bool { return o.finding != nil && o.finding.Key == entry.Target })
 		if !isReported && w.mayUseMount(entry.Target) {
@@ -88,6 +92,14 @@ func (w *walk) addUnmounted(mountPoint string, hasAutomount bool) {
 		clause: w.about(*user, "uses "+name+", which is in fstab but not mounted"),
 		next:   "Mount " + name + ", and then restart " + locate.Label(*user) + ".",
 	})
+}
+
+func (w *World) symlinksOf(guest *locate.Machine) parse.Symlinks {
+	node, err := guest.Guest.In.At(guest.Node)
+	if err != nil {
+		return nil
+	}
+	return guestos.ReadSymlinks(w.Session, node, guest.Guest)
 }
 
 // systemOf returns what the checks have read of a guest's own files. They also report any failure.

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/vm"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
@@ -53,6 +54,27 @@ func ReadVMMounts(s *session.Session, place *docker.DockerPlace, h services.Host
 	pids := containerPIDs(h, func(s services.Service) bool { return len(s.Container.Mounts) > 0 })
 	out := runForProcesses(s, place, "mount-devices", append(slices.Collect(maps.Values(pids)), blockdevices.Init))
 	return blockdevices.VMMounts{Layout: blockdevices.Parse(out), PIDs: pids}
+}
+
+// ReadContainerMounts returns the mount tables of a guest's running containers that have a volume or a bind mount, by their IDs.
+func ReadContainerMounts(s *session.Session, place *docker.DockerPlace, h services.Host) map[string][]parse.GuestMount {
+	tables := map[string][]parse.GuestMount{}
+	inVM := ReadVMMounts(s, place, h)
+	for id, pid := range inVM.PIDs {
+		tables[id] = show.Each(inVM.Mounts[pid], func(m blockdevices.Mount) parse.GuestMount { return m.GuestMount })
+	}
+	if h.Kind != services.LXC || docker.FindFallbackHost(s, place.Guest) != nil || place.Reach() != nil {
+		return tables
+	}
+	pids := containerPIDs(h, func(s services.Service) bool { return len(s.Container.Mounts) > 0 })
+	ids := slices.Sorted(maps.Keys(pids))
+	for i, table := range concurrent.Each(ids, func(id string) []parse.GuestMount {
+		table, _ := session.Hear(s, place.Entry, "lxc-mountinfo", parse.GuestMounts, strconv.Itoa(int(pids[id])), place.Vmid()) // it may have ended
+		return table
+	}) {
+		tables[ids[i]] = table
+	}
+	return tables
 }
 
 // SearchDatabases searches the running containers of root's Docker on a machine. The result is by their IDs.

@@ -17,11 +17,16 @@ import (
 // withStackMounts extends a search to the further filesystems of a guest that hold a known stack. Through
 // a guest agent, that would cost a round of its own.
 func withStackMounts(s *session.Session, p *docker.DockerPlace, search stackfiles.Search, limit searchLimit) stackfiles.Search {
+	return withMounts(s, p, search, limit, func() []string { return knownComposeFiles(s, p) })
+}
+
+// withMounts extends it to those that hold one of some paths.
+func withMounts(s *session.Session, p *docker.DockerPlace, search stackfiles.Search, limit searchLimit, paths func() []string) stackfiles.Search {
 	const mostMounts = 3
 	if len(search.LocalMounts) == 0 || p.Guest == nil || p.Guest.Config == nil || p.Fallback != nil || p.IsReadAsVM() && p.Guest.Route() == nil {
 		return search
 	}
-	files := knownComposeFiles(s, p)
+	files := paths()
 	mounts := show.Only(search.LocalMounts, func(mount string) bool {
 		holds := func(file string) bool { return strings.HasPrefix(file, mount+"/") }
 		return slices.ContainsFunc(files, holds) && mountValues(mount) != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)

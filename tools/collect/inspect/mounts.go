@@ -20,7 +20,7 @@ func (r *reader) mounts() {
 			func() { table = session.Tell(r.s, r.entry, "mounts", machine.NodeMounts).Value },
 			func() { fstab = r.nodeFstab() },
 		)
-		r.out.Mounts = append(facts.Mounts(table), facts.UnmountedOnNode(fstab, table)...)
+		r.out.Mounts = append(facts.Mounts(table), facts.UnmountedOnNode(fstab, table, r.symlinks)...)
 		return
 	}
 	tables, err := r.kernelTables()
@@ -38,13 +38,21 @@ func (r *reader) mounts() {
 			tables.Mounts = append(tables.Mounts, machine.Mount{Target: m.Target, Type: m.Type, ReadOnly: m.ReadOnly})
 		}
 	}
-	r.out.Mounts = append(facts.Mounts(tables.Mounts), facts.Unmounted(system.Fstab, tables.Mounts)...)
+	r.out.Mounts = append(facts.Mounts(tables.Mounts), facts.Unmounted(system.Fstab, tables.Mounts, r.symlinks)...)
 }
 
 func (r *reader) nodeFstab() []parse.SystemMount {
 	all, err := session.Hear(r.s, r.entry, "node-fstab", parse.ReadGuestSystems)
 	r.missFstab(err)
 	return all.ByInit[""].Fstab
+}
+
+func (r *reader) symlinks() parse.Symlinks {
+	if r.Guest != nil {
+		return guestos.ReadSymlinks(r.s, r.entry, r.Guest)
+	}
+	links, _ := session.Hear(r.s.Isolated(), r.entry, "host-changed-files", parse.ReadSymlinks) // without them, paths count as written
+	return links
 }
 
 func (r *reader) missFstab(err error) { r.tolerate(err, "fstab was not read") }

@@ -1,6 +1,7 @@
 package recent
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/parse"
 )
 
 // plant makes a container's root directory. A content that starts with "->" is a link's target.
@@ -94,5 +96,16 @@ func TestRealGrepReadsOnlyThePackageLog(t *testing.T) {
 	})
 	if out := runOn(t, "lxc-package-log", root); string(out) != upgrade {
 		t.Errorf("got %q", out)
+	}
+}
+
+func TestRealFindListsSymlinksToMountPoints(t *testing.T) {
+	want := parse.Symlinks{"/nas": "/mnt/pve/a b", "/home/ann/mnt/nas": "../../../nas"}
+	files := map[string]string{"home/ann/.hidden": "->a", "mnt/forged": "->a\nlink /b\tc", "usr/bin/vi": "->vim"}
+	for name, text := range want {
+		files[name] = "->" + text
+	}
+	if got, _, _ := parse.ReadSymlinks(runOn(t, "lxc-changed-files", plant(t, files))); !maps.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

@@ -75,6 +75,10 @@ type Machine struct {
 	// Stacks say what the files name. Seen has what stacks last ran, also those whose files are gone.
 	Stacks []stackstate.Stack
 	Seen   []stackstate.Seen
+	// Files has the symlinks and the volumes' devices, through which a mount can lead into a volume.
+	Files stackfiles.Search
+	// Mounted has the mount tables of running containers, by their IDs. In those, the kernel has resolved both.
+	Mounted map[string][]parse.GuestMount
 }
 
 const shortID = 12

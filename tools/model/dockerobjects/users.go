@@ -30,6 +30,7 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 	if path.IsAbs(v.Path) {
 		directory = strings.TrimSuffix(model.CleanPath(v.Path), "/_data")
 	}
+	resolved := m.Files.Links.Resolve(directory)
 	isMounted := func(mount parse.ContainerMount) bool { return mount.Type == "volume" && mount.Name == v.Name }
 	isBound := func(mount parse.ContainerMount) bool {
 		if mount.Type != "bind" {
@@ -37,17 +38,22 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 		}
 		source := model.CleanPath(mount.Source)
 		isInData := strings.Contains(source+"/", "/volumes/"+v.Name+"/_data/") // by whichever path
-		return isInData || model.Below(source, directory) || model.Below(source, usual)
+		return isInData || model.Below(source, directory) || model.Below(source, usual) || model.Below(source, resolved)
 	}
 	isWritableFromAbove := func(mount parse.ContainerMount) bool {
 		source := model.CleanPath(mount.Source)
-		return mount.Type == "bind" && !mount.ReadOnly && (model.Below(directory, source) || source == defaultVolumes)
+		return mount.Type == "bind" && !mount.ReadOnly && (model.Below(directory, source) || model.Below(resolved, source) || source == defaultVolumes)
+	}
+	isInKernel := func(mount parse.GuestMount) bool { // whose root is relative to its filesystem
+		root := mount.Root + "/"
+		return strings.Contains(root, "/volumes/"+v.Name+"/_data/") || strings.HasPrefix(root, "/"+v.Name+"/_data/") || strings.HasSuffix(root, directory+"/")
 	}
 	add := func(c model.Container, isOfDocker bool) {
+		mounts := m.withIndirect(c, isOfDocker)
 		switch {
-		case isOfDocker && slices.ContainsFunc(c.Mounts, isMounted), slices.ContainsFunc(c.Mounts, isBound):
+		case isOfDocker && slices.ContainsFunc(mounts, isMounted), slices.ContainsFunc(mounts, isBound), slices.ContainsFunc(m.ownMounts(c), isInKernel):
 			u.certain = append(u.certain, c)
-		case slices.ContainsFunc(c.Mounts, isWritableFromAbove) && model.SocketMount(c) == "":
+		case slices.ContainsFunc(mounts, isWritableFromAbove) && model.SocketMount(c) == "":
 			u.possible = append(u.possible, c)
 		}
 	}
@@ -58,6 +64,33 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 		add(c, false)
 	}
 	return u
+}
+
+// ownMounts leaves out what a container has only got with a directory above, as a monitor does with the whole machine.
+func (m Machine) ownMounts(c model.Container) []parse.GuestMount {
+	return show.Only(m.Mounted[c.ID], func(mounted parse.GuestMount) bool {
+		return slices.ContainsFunc(c.Mounts, func(own parse.ContainerMount) bool { return path.Clean(own.Destination) == mounted.Target })
+	})
+}
+
+// withIndirect adds to a container's mounts a bind mount of each path to which a symlink or a volume's device leads.
+func (m Machine) withIndirect(c model.Container, isOfDocker bool) []parse.ContainerMount {
+	mounts := slices.Clone(c.Mounts)
+	for _, mount := range c.Mounts {
+		source := mount.Source
+		if mount.Type == "volume" && isOfDocker {
+			source = m.Files.Devices[mount.Name]
+		} else if mount.Type != "bind" {
+			continue
+		}
+		if path.IsAbs(source) {
+			mount.Type, mount.Source = "bind", source
+			resolved := mount
+			resolved.Source = m.Files.Links.Resolve(source)
+			mounts = append(mounts, mount, resolved)
+		}
+	}
+	return mounts
 }
 
 // An imageMount is a mount of the type image. Docker reports only the reference that it was created with.

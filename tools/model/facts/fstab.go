@@ -9,10 +9,14 @@ import (
 )
 
 // Unmounted returns a row for each entry of fstab that a mount table lacks, if that table was read.
-func Unmounted(fstab []parse.SystemMount, table []Mount) (rows []Mount) {
+// It asks for the machine's symlinks only if there is such an entry.
+func Unmounted(fstab []parse.SystemMount, table []Mount, links func() parse.Symlinks) (rows []Mount) {
 	system := parse.GuestSystem{Fstab: fstab}
 	for _, m := range table {
 		system.Mounts = append(system.Mounts, parse.SystemMount{Target: m.Target, Type: m.Type})
+	}
+	if system.Unmounted() != nil {
+		system.Links = links()
 	}
 	for _, entry := range system.Unmounted() {
 		row := Mount{Target: entry.Target, Type: entry.Type, NotMounted: true, OnlyInFstab: true}
@@ -25,14 +29,14 @@ func Unmounted(fstab []parse.SystemMount, table []Mount) (rows []Mount) {
 }
 
 // UnmountedOnNode is [Unmounted] for a node, whose storages account for the mounts in /mnt/pve.
-func UnmountedOnNode(fstab []parse.SystemMount, table []Mount) []Mount {
+func UnmountedOnNode(fstab []parse.SystemMount, table []Mount, links func() parse.Symlinks) []Mount {
 	var storages []parse.SystemMount
 	for _, m := range table {
 		if path.Dir(m.Target) == "/mnt/pve" {
 			storages = append(storages, parse.SystemMount{Target: m.Target, Type: m.Type})
 		}
 	}
-	return Unmounted(slices.Concat(fstab, storages), table)
+	return Unmounted(slices.Concat(fstab, storages), table, links)
 }
 
 func mountAndFstabSummary(m Machine) string {

@@ -23,6 +23,13 @@ type input struct {
 	isGuess bool
 	// isOptional is set if Compose does without it.
 	isOptional bool
+	// touchedAt is set if it may have been replaced then, whatever its modification time says.
+	touchedAt time.Time
+}
+
+// editedAt is the last time at which its contents may have changed.
+func (in input) editedAt() time.Time {
+	return show.Either(in.touchedAt.After(in.ModifiedAt), in.touchedAt, in.ModifiedAt)
 }
 
 // A role is what Compose takes from an input.
@@ -42,8 +49,8 @@ func (in input) isUnreadLink() bool { return in.IsLink && !in.IsScanned }
 
 func lastEdit(inputs []input) (last time.Time) {
 	for _, in := range inputs {
-		if in.ModifiedAt.After(last) {
-			last = in.ModifiedAt
+		if in.editedAt().After(last) {
+			last = in.editedAt()
 		}
 	}
 	return last
@@ -85,7 +92,8 @@ func (f Facts) chosenFiles(beside []model.Container) []string {
 
 // inputsOf takes containers with the same directory.
 func (f Facts) inputsOf(beside []model.Container) []input {
-	return f.projectInputs(model.CleanPath(beside[0].WorkingDir), slices.Concat(filesOf(beside), f.chosenFiles(beside)), envFilesOf(beside))
+	inputs := f.projectInputs(model.CleanPath(beside[0].WorkingDir), slices.Concat(filesOf(beside), f.chosenFiles(beside)), envFilesOf(beside))
+	return f.withTouches(inputs, beside)
 }
 
 // projectInputs returns the files of a project, with all that they include or extend, and their env files.

@@ -15,7 +15,7 @@ import (
 // if the stack has the usual files. Others may have been given with -f, and are kept.
 func (c *comparison) preview(inputs []input, newest model.Container, beside []model.Container) {
 	files, directory := c.chosenFiles(beside), model.CleanPath(newest.WorkingDir)
-	hasNewVariables := slices.ContainsFunc(inputs, func(in input) bool { return in.role == ofVariables && in.ModifiedAt.After(createdAt(newest)) })
+	hasNewVariables := slices.ContainsFunc(inputs, func(in input) bool { return in.role == ofVariables && in.editedAt().After(createdAt(newest)) })
 	letsComposeChoose := hasNewVariables && slices.Equal(files, c.withOverride(c.firstIn(directory, defaultNames)))
 	if letsComposeChoose {
 		files = nil

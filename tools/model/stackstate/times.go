@@ -56,7 +56,8 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 			c.unknown(model.UnknownAfterRun, "")
 		}
 	}
-	if isEdited || c.Unknown != nil && (c.Unknown.Cause == model.UnknownAfterRun || c.Unknown.Cause == model.UnknownByCopy) {
+	previewable := []model.UnknownCause{model.UnknownAfterRun, model.UnknownByCopy, model.UnknownByTouch}
+	if isEdited || c.Unknown != nil && slices.Contains(previewable, c.Unknown.Cause) {
 		c.preview(inputs, newest, beside)
 	}
 }
@@ -76,6 +77,8 @@ func (c *comparison) compareTime(in input, newest model.Container) bool {
 		c.unknown(in.gap, in.Path)
 	case !c.hasUsableTime(in):
 		c.unknown(model.UnknownByTime, in.Path)
+	case !in.ModifiedAt.After(createdAt(newest)) && in.touchedAt.After(createdAt(newest)):
+		c.unknown(model.UnknownByTouch, in.Path)
 	case !in.ModifiedAt.After(createdAt(newest)), slices.Contains(c.Differences, newer):
 	case in.isGuess:
 		c.unknown(model.UnknownByVariable, in.Path)

@@ -36,3 +36,17 @@ func DatabaseFiles(out []byte) map[procfs.PID][]File {
 	}
 	return files
 }
+
+var excludesRecord = regexp.MustCompile(`(?s)^excludes [1-9]\d* /proc/(\d{1,7})/root/*(/.+)$`)
+
+// PxarExcludes returns the .pxarexclude files of one process in that output, unless they are empty:
+//
+//	excludes 12 /proc/4711/root/srv/.pxarexclude
+func PxarExcludes(out []byte, pid string) (files []string) {
+	for record := range strings.SplitSeq(string(out), "\x00") {
+		if m := excludesRecord.FindStringSubmatch(record); m != nil && m[1] == pid {
+			files = append(files, m[2])
+		}
+	}
+	return files
+}

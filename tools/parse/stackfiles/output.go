@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"pvelens/tools/parse"
 )
 
 // printed is the output of the search, by kind.
@@ -15,18 +17,23 @@ type printed struct {
 	tokens, words, keywords, claims, references map[string][]string
 	// mounts maps each path to the type of the last mount on it.
 	mounts map[string]string
+	links  parse.Symlinks
+	// excludes are the .pxarexclude files that are not empty, and system the change times of files in /etc.
+	excludes []string
+	system   []time.Time
 }
 
-// A status is what stat has printed of a path. A recording of release 2.0.0 has no identity.
+// A status is what stat has printed of a path. A recording of release 2.0.0 has no identity, and an older one no change time.
 type status struct {
-	modified time.Time
-	identity string // the device and inode
+	modified, changed time.Time
+	identity          string // the device and inode
 }
 
 // splitOutput separates the lines of stat and of the mount table from grep's matches, which begin with a path.
 func splitOutput(out string) printed {
 	p := printed{
 		files: map[string]status{}, stops: map[string]status{}, targets: map[string]status{}, mounts: map[string]string{},
+		links:  parse.Symlinks{},
 		tokens: map[string][]string{}, words: map[string][]string{}, keywords: map[string][]string{},
 		claims: map[string][]string{}, references: map[string][]string{},
 	}
@@ -76,20 +83,25 @@ func (p printed) readMatch(out string) (rest string) {
 	return out[min(end+1, len(out)):]
 }
 
-func (p printed) readLine(line string) {
+func (p *printed) readLine(line string) {
 	head, name, hasPath := strings.Cut(line, " /")
 	kind, numbers, _ := strings.Cut(head, " ")
-	modified, identity, _ := strings.Cut(numbers, " ")
-	s := status{identity: identity}
-	seconds, err := strconv.ParseInt(modified, 10, 36)
-	if err == nil {
-		s.modified = time.Unix(seconds, 0).UTC()
+	first, identity, _ := strings.Cut(numbers, " ")
+	s := status{modified: unixTime(first), identity: identity}
+	if fields := strings.Fields(identity); len(fields) == 3 {
+		s.identity, s.changed = fields[0]+" "+fields[1], unixTime(fields[2])
 	}
+	isDated := !s.modified.IsZero()
 	switch name = "/" + name; {
-	case !hasPath:
-	case kind == "file" && err == nil:
+	case kind == "system" && isDated:
+		p.system = append(p.system, s.modified)
+	case !hasPath, strings.Contains(head, `"`):
+		p.links.Add(line)
+	case kind == "excludes" && first != "0":
+		p.excludes = append(p.excludes, name)
+	case kind == "file" && isDated:
 		p.files[name] = s
-	case kind == "target" && err == nil:
+	case kind == "target" && isDated:
 		p.targets[name] = s
 	case kind == "unsearched":
 		p.stops[name] = s
@@ -100,6 +112,15 @@ func (p printed) readLine(line string) {
 			p.mounts[mount] = strings.TrimSpace(filesystem)
 		}
 	}
+}
+
+// unixTime is zero for anything but a number of seconds.
+func unixTime(text string) time.Time {
+	seconds, err := strconv.ParseInt(text, 10, 36)
+	if err != nil {
+		return time.Time{}
+	}
+	return time.Unix(seconds, 0).UTC()
 }
 
 var mountEscapes = strings.NewReplacer(`\040`, " ", `\134`, `\`)

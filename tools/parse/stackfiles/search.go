@@ -1,15 +1,18 @@
 package stackfiles
 
 import (
+	"encoding/json"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 	"unicode"
 
 	"pvelens/allowlist"
+	"pvelens/tools/parse"
 )
 
 // A Search is the result of looking for Compose files in the fixed places of a machine.
@@ -28,6 +31,25 @@ type Search struct {
 	Unsearched []string
 	// LocalMounts are those of them that hold a filesystem for disks, unlike a share or an automount.
 	LocalMounts []string
+
+	// Links are the symlinks that it has passed.
+	Links parse.Symlinks
+	// Devices has the local path that a volume is bound to, by the volume's name.
+	Devices map[string]string
+	// PxarExcludes are the files of that name that it has passed, unless they are empty.
+	PxarExcludes []string
+	// SystemChangedAt is the oldest change time of the files /etc/*.conf, or zero.
+	SystemChangedAt time.Time
+}
+
+// FilesBelow returns the files in a directory and its subdirectories.
+func (s Search) FilesBelow(dir string) []File {
+	index := func(path string) int {
+		i, _ := slices.BinarySearchFunc(s.Files, path, func(f File, path string) int { return strings.Compare(f.Path, path) })
+		return i
+	}
+	dir = strings.TrimSuffix(dir, "/")
+	return s.Files[index(dir+"/"):index(dir+"0")] // the character after the slash
 }
 
 // File returns the file at a path on the machine.
@@ -61,6 +83,11 @@ func (s Search) With(mount string, below Search) Search {
 	slices.SortStableFunc(s.Files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	s.Files = slices.CompactFunc(s.Files, func(a, b File) bool { return a.Path == b.Path })
 	s.IsCut = s.IsCut || below.IsCut
+	s.PxarExcludes = slices.Concat(s.PxarExcludes, below.PxarExcludes)
+	links := parse.Symlinks{}
+	maps.Copy(links, s.Links)
+	maps.Copy(links, below.Links)
+	s.Links = links
 	if below.IsComplete {
 		further := slices.DeleteFunc(slices.Clone(below.Unsearched), func(stop string) bool { return !isWithin(stop, mount) })
 		s.Unsearched = slices.DeleteFunc(slices.Concat(s.Unsearched, further), func(stop string) bool { return stop == mount })
@@ -125,6 +152,10 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 		return Search{IsCut: isCut}
 	}
 	s := Search{IsComplete: !complaints.ofSearch, IsDenied: complaints.isDenied, Unsearched: slices.Collect(maps.Keys(out.stops))}
+	s.Links, s.Devices, s.PxarExcludes = out.links, out.takeDevices(), out.excludes
+	if out.system != nil {
+		s.SystemChangedAt = slices.MinFunc(out.system, time.Time.Compare)
+	}
 	entered := out.enteredDirectories()
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
 		if isBound := entered[mount] && out.mounts[mount] == out.mounts["/"]; isBound || mount == startOf(mount) {
@@ -144,6 +175,24 @@ func ParseSearch(exit int, stdout, stderr []byte) Search {
 	return s
 }
 
+// takeDevices removes the matches in volumes' options from the keywords, which are printed alike.
+func (out printed) takeDevices() map[string]string {
+	devices := map[string]string{}
+	for file, matches := range out.keywords {
+		if path.Base(file) != "opts.json" {
+			continue
+		}
+		delete(out.keywords, file)
+		for _, match := range matches {
+			var device string
+			if _, quoted, _ := strings.Cut(match, ":"); json.Unmarshal([]byte(quoted), &device) == nil {
+				devices[path.Base(path.Dir(file))] = device
+			}
+		}
+	}
+	return devices
+}
+
 // enteredDirectories returns those in which the search has found a file. They can include a mount point, since find
 // does not stop at a bind mount of the filesystem on which it is.
 func (out printed) enteredDirectories() map[string]bool {
@@ -161,7 +210,7 @@ func (out printed) enteredDirectories() map[string]bool {
 func (out printed) readFiles(unopened map[string]bool) (files []File) {
 	reader, byIdentity := tokenReader{portsLeft: mostPorts}, map[string]File{}
 	for _, name := range slices.Sorted(maps.Keys(out.files)) {
-		file := File{Path: name, ModifiedAt: out.files[name].modified, IsEnv: !yamlFiles().MatchString(name)}
+		file := File{Path: name, ModifiedAt: out.files[name].modified, ChangedAt: out.files[name].changed, IsEnv: !yamlFiles().MatchString(name)}
 		switch {
 		case unopened[name]:
 		case !file.IsEnv:
@@ -178,6 +227,7 @@ func (out printed) readFiles(unopened map[string]bool) (files []File) {
 			link = File{IsEnv: isEnv}
 		}
 		link.Path, link.ModifiedAt, link.IsLink, link.Target = name, target.modified, true, link.Path
+		link.ChangedAt = target.changed
 		if own := out.stops[name].modified; own.After(link.ModifiedAt) && link.IsDated() { // it may lead elsewhere since
 			link.ModifiedAt = own
 		}

@@ -154,3 +154,36 @@ func TestSearchOfAMachine(t *testing.T) {
 		testbed.SetUp(t, `cp /run/mounts /proc; cp /run/unix /proc/net; rm -f /usr/local/bin/stat`)
 	}
 }
+
+func TestSearchPassesLinksDevicesAndExcludes(t *testing.T) {
+	testbed.Slow(t)
+	if !testbed.EmptyNode(t) {
+		return
+	}
+	const volumes = allowlist.DockerVolumes
+	testbed.Plant(t, testbed.WithContainer(map[string]string{
+		"/opt/a/compose.yaml": webFile, "/appdata": "-> " + volumes + "/db/_data", "/opt/a/forged": "-> x\nfile 1 1 1 1 /opt/b.yaml", "/root/.link": "-> planted",
+		volumes + "/via/opts.json":         `{"MountType":"none","MountOpts":"bind","MountDevice":"/srv/a\u0026b"}`,
+		volumes + "/smb/opts.json":         `{"MountType":"cifs","MountOpts":"password=planted\"MountDevice\":\"/planted","MountDevice":"//planted/x"}`,
+		volumes + "/db/_data/opts.json":    `{"MountDevice":"/planted"}`,
+		volumes + "/db/_data/.pxarexclude": "planted\n", "/opt/.pxarexclude": "", "/etc/a.conf": "planted\n",
+	}))
+	testbed.SetUp(t, `echo '/dev/a / ext4 rw 0 0' >/proc/mounts`)
+	check := func(t *testing.T) {
+		s := send(t, "lxc-compose-files", "101", "9")
+		if !s.IsComplete || len(s.Files) != 1 || s.Files[0].ChangedAt.IsZero() || s.SystemChangedAt.IsZero() || s.Links["/appdata"] != volumes+"/db/_data" ||
+			!maps.Equal(s.Devices, map[string]string{"via": "/srv/a&b"}) || !slices.Equal(s.PxarExcludes, []string{volumes + "/db/_data/.pxarexclude"}) {
+			t.Errorf("got %+v", s)
+		}
+	}
+	check(t)
+	t.Run("BusyBox", func(t *testing.T) {
+		testbed.UseBusyBox(t)
+		testbed.SetUp(t, `rm "$1"/via/opts.json`, volumes)
+		if s := send(t, "lxc-compose-files", "101", "9"); len(s.Files) != 1 {
+			t.Errorf("without any local device: %+v", s)
+		}
+		testbed.SetUp(t, `echo '{"MountDevice":"/srv/a&b"}' >"$1"/via/opts.json`, volumes)
+		check(t)
+	})
+}

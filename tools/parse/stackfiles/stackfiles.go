@@ -30,7 +30,9 @@ type File struct {
 	// Path is absolute, and the one on the machine, also for a file in a volume.
 	Path       string
 	ModifiedAt time.Time
-	IsLink     bool
+	// ChangedAt is when its inode last changed. It is zero in an older recording.
+	ChangedAt time.Time
+	IsLink    bool
 	// Target is the file that a symlink leads to, if the search has found it.
 	Target string
 	IsEnv  bool
@@ -51,6 +53,9 @@ type File struct {
 
 // IsDated is false for the time that some package managers give to all their files.
 func (f File) IsDated() bool { return f.ModifiedAt.Unix() > 1 }
+
+// IsTouched reports whether it was moved, copied with its time, or given an owner or mode after it was written.
+func (f File) IsTouched() bool { return f.ChangedAt.After(f.ModifiedAt) }
 
 // A Project is what one file declares, or several; see [Search.Project].
 type Project struct {

@@ -143,3 +143,28 @@ func wantImagesInGuests(t *testing.T, l local) {
 		}
 	}
 }
+
+func TestRealVolumesReachedIndirectly(t *testing.T) {
+	ctx, dir, ok := realEnv(t, "docker", "dockerd")
+	if !ok {
+		return
+	}
+	l, _ := dockerd(t, ctx, dir)
+	l.image(t, "docker")
+	l.script(t, `ln -s "$HOME/root" /var/lib/docker; cd /var/lib/docker/volumes
+		for name in device linked links idle; do docker volume create $name; done
+		docker volume create -o type=none -o o=bind -o device=$PWD/device/_data via
+		docker volume create -o type=none -o o=bind -o device=$PWD/idle/_data idle-via
+		ln -s ../../linked/_data links/_data/link
+		docker create --network none -v via:/a -v $PWD/links/_data/link:/b "$(docker images -q | head -n 1)" true`)
+	got := map[string]dockerobjects.State{}
+	env := collecttest.Replay(t, realHost(l), fixtures.Options{})
+	for _, v := range harness.MustCall[*containers.WorkloadList](t, env, "list_workloads", `{"topic":"volumes"}`).Volumes {
+		got[v.Name] = v.State
+	}
+	const used, unused = dockerobjects.Used, dockerobjects.Unused
+	want := map[string]dockerobjects.State{"device": used, "via": used, "linked": used, "links": used, "idle": unused, "idle-via": unused}
+	if d := cmp.Diff(want, got); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+}

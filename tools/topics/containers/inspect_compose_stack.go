@@ -237,5 +237,8 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },
 	)
+	if f.ObeysPxarExcludes() {
+		f.Excludes = appread.FindPxarExcludes(s, p)
+	}
 	return f
 }

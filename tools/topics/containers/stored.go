@@ -57,6 +57,8 @@ type storedKind[T storedRow] struct {
 	columns column.List[T]
 	// rows is false if Docker has not listed them.
 	rows func(*session.Session, dockerobjects.Machine, stackfiles.Objects) ([]T, bool)
+	// confirm reads what may still show the use of a row that seems unused. It can be nil.
+	confirm func(*session.Session, *docker.DockerPlace, *dockerobjects.Machine)
 	// sumUp is a sentence about the space that rows take, all of which have a size.
 	sumUp func(rows []T) string
 	// caution goes below a list that has an unused row.
@@ -174,6 +176,10 @@ func (k storedKind[T]) read(s *session.Session, p *docker.DockerPlace, runtimes 
 		},
 	)
 	rows, isKnown := k.rows(s, m, objects)
+	if k.confirm != nil && slices.ContainsFunc(rows, func(row T) bool { return row.Common().State != dockerobjects.Used }) {
+		k.confirm(s, p, &m)
+		rows, _ = k.rows(s, m, objects)
+	}
 	if isKnown {
 		return rows, ""
 	}

@@ -3,6 +3,12 @@ package containers
 import (
 	"cmp"
 
+	"pvelens/tools/collect/appread"
+	"pvelens/tools/collect/composefiles"
+	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/survey"
+	"pvelens/tools/concurrent"
+	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/parse/stackfiles"
@@ -30,6 +36,7 @@ var volumeKind = storedKind[dockerobjects.Volume]{
 	rows: func(_ *session.Session, m dockerobjects.Machine, listed stackfiles.Objects) ([]dockerobjects.Volume, bool) {
 		return m.Volumes(listed.Volumes.Value), listed.Volumes.IsKnown
 	},
+	confirm: readIndirectMounts,
 	sumUp: func(unused []dockerobjects.Volume) string {
 		var total int64
 		for _, v := range unused {
@@ -39,6 +46,23 @@ var volumeKind = storedKind[dockerobjects.Volume]{
 	},
 	caution: "No container mounts an unused volume, but it may hold the only copy of its data.",
 	doubt:   "a container can write to the directory of all volumes",
+}
+
+// readIndirectMounts reads through which symlinks and devices containers reach volumes.
+func readIndirectMounts(s *session.Session, p *docker.DockerPlace, m *dockerobjects.Machine) {
+	concurrent.Together(
+		func() {
+			files, _ := composefiles.Read(s, p, composefiles.WaitUntilSure) // without them, paths count as written
+			m.Files = files.Search
+		},
+		func() {
+			if p.Guest != nil && !s.Profile.AllowsOnlyReports() {
+				quiet := s.Isolated()
+				host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
+				m.Mounted = appread.ReadContainerMounts(quiet, p, host)
+			}
+		},
+	)
 }
 
 // VolumesTool lists Docker's volumes for people. Models have list_workloads.
