@@ -25,6 +25,8 @@ type Directory struct {
 	s   *session.Session
 	inv *inventory.Inventory
 	*memory
+	// avoidsSockets is set if nothing else in the call reads the sockets of containers.
+	avoidsSockets bool
 }
 
 type memory struct {

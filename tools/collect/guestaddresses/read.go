@@ -47,6 +47,12 @@ func (d Directory) ReadFromNodes(guests []*inventory.Place) {
 	}
 }
 
+// ReadForList is [Directory.ReadFromNodes] for a call that needs no sockets. Their tables are slow to read.
+func (d Directory) ReadForList(guests []*inventory.Place) {
+	d.avoidsSockets = true
+	d.ReadFromNodes(guests)
+}
+
 // isInDoubt reports whether a guest has an address that rests only on an earlier call, or on the configuration of
 // a guest that does not run.
 func (d Directory) isInDoubt(p *inventory.Place) bool {
@@ -108,7 +114,7 @@ func (d Directory) readNamespace(p *inventory.Place) {
 		return
 	}
 	node, err := p.In.At(p.Node)
-	if err != nil {
+	if err != nil || d.avoidsSockets && d.readRoutingTables(node, p) {
 		return
 	}
 	networks, _ := lxc.ReadSockets(d.s.Isolated(), node) // the other sources remain
@@ -118,6 +124,24 @@ func (d Directory) readNamespace(p *inventory.Place) {
 	if network := networks[p.VMID]; network != nil && (network.HasTables() || network.Addresses != nil) && !d.IsRead(p) {
 		d.learnOwn(p, services.Host{Addresses: services.LANFirst(network.Addresses, network.Gateway), Gateway: network.Gateway})
 	}
+}
+
+// readRoutingTables reports whether they have given a container's addresses.
+func (d Directory) readRoutingTables(node *session.Entry, p *inventory.Place) bool {
+	networks, _ := lxc.ReadNetworks(d.s.Isolated(), node) // the other sources remain
+	addresses := show.Only(networks[p.VMID].Addresses, netip.Addr.IsGlobalUnicast)
+	if len(addresses) == 0 {
+		return false
+	}
+	d.noteNode(p.Node, show.Only(networks[session.NodeNamespace].Addresses, netip.Addr.IsGlobalUnicast))
+	var gateway netip.Addr
+	if route := model.Find(networks[p.VMID].Routes, func(r parse.MainRoute) bool { return r.IsDefault() && r.Gateway.IsGlobalUnicast() }); route != nil {
+		gateway = route.Gateway
+	}
+	if !d.IsRead(p) {
+		d.learnOwn(p, services.Host{Addresses: services.LANFirst(addresses, gateway), Gateway: gateway})
+	}
+	return true
 }
 
 // learnOwn takes a guest without any address for one that is still starting, unless it has had time to apply

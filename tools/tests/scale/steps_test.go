@@ -52,3 +52,12 @@ func TestGuestsWithoutDockerCostNoCommandOfTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+// For each guest's sockets, the kernel walks all connections of the node.
+func TestAListOfGuestsReadsNoSockets(t *testing.T) {
+	env := collecttest.Replay(t, scenarios.Cluster(t, "usual-homelab"), fixtures.Options{})
+	harness.Ask(t, env, "top {}")
+	if sent := harness.CommandCounts(t, env); sent["lxc-routes"] != 1 || sent["sockets"]+sent["listeners"] != 0 {
+		t.Errorf("it sent %v", sent)
+	}
+}

@@ -205,7 +205,7 @@ func peoplesGuests(s *session.Session, view *column.View, in guestsIn, state str
 	}
 	places = show.Only(places, func(p *inventory.Place) bool { return state == "" || p.Status == state })
 	known := guestaddresses.Open(s, inv)
-	known.ReadFromNodes(places)
+	known.ReadForList(places)
 	listed := places
 	if asksVMs {
 		listed = askForAddresses(s, view, known, places)

@@ -72,7 +72,7 @@ func (l *GuestList) selectRows(s *session.Session, view *column.View, rows []mod
 	known := guestaddresses.Open(s, inventory.Last(s))
 	places := show.Each(rows, func(g model.Guest) *inventory.Place { return bySubject[g.Subject()] })
 	if view.Needs("address") || !view.HasColumns() { // the usual JSON has addresses too
-		known.ReadFromNodes(places)
+		known.ReadForList(places)
 		places = askForAddresses(s, view, known, places)
 		known.Save()
 	}
