@@ -15,7 +15,11 @@ func FindOwnerLogin(s *session.Session, subject string) (host *transport.Host) {
 	if inv == nil || !slices.ContainsFunc(inv.Clusters, func(c *Cluster) bool { return len(c.routes)+len(c.hosts) > 0 }) {
 		return nil
 	}
-	vm, err := inv.Find(Text(subject))
+	type key struct {
+		inv     *Inventory
+		subject string
+	}
+	vm, err := session.Once(s, key{inv, subject}, func() (*Place, error) { return inv.Find(Text(subject)) }) // each finding asks
 	if err != nil {
 		return nil
 	}
