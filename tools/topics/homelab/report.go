@@ -119,7 +119,7 @@ func addServices(s *session.Session, result *scan.Result, hosts []services.Host,
 		return
 	}
 	known, guests := guestaddresses.Open(s, result.Inv), guestaddresses.Guests(result.Inv)
-	known.ReadFromNodes(guests)
+	known.ReadForList(guests)
 	known.Save()
 	for _, p := range guests {
 		if r.Addresses[p.Subject()] = known.Listed(p).Main(); r.Addresses[p.Subject()] == "" {
