@@ -2,7 +2,6 @@ package scan
 
 import (
 	"slices"
-
 	"strings"
 
 	"pvelens/tools/collect/guestos"

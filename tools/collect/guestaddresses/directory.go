@@ -25,7 +25,7 @@ type Directory struct {
 	s   *session.Session
 	inv *inventory.Inventory
 	*memory
-	// avoidsSockets is set if nothing else in the call reads the sockets of containers.
+	// avoidsSockets is set if a container's addresses come from its routing tables where those have any.
 	avoidsSockets bool
 }
 

@@ -47,7 +47,7 @@ func (d Directory) ReadFromNodes(guests []*inventory.Place) {
 	}
 }
 
-// ReadForList is [Directory.ReadFromNodes] for a call that needs no sockets. Their tables are slow to read.
+// ReadForList is [Directory.ReadFromNodes] for a list of guests. It avoids the tables of sockets, which are slow to read.
 func (d Directory) ReadForList(guests []*inventory.Place) {
 	d.avoidsSockets = true
 	d.ReadFromNodes(guests)
