@@ -69,7 +69,8 @@ func startNodes(t *testing.T) *servedNodes {
 		ssh-keygen -q -t ed25519 -N '' -C you@desk -f /run/client/id
 		usermod -s /run/programs/wire root
 		cp /run/client/id.pub /etc/ssh/keys/root
-		sh cmd/pvelens/gate_install.sh --gate "$1/gate" --key "$(cat /run/client/id.pub)"
+		# No command's limit may decide a test on a busy machine. These outlast testbed.Patience.
+		sh cmd/pvelens/gate_install.sh --gate "$1/gate" --key "$(cat /run/client/id.pub)" --time-factor 10
 		install -m 0755 "$1/other-gate" /usr/local/libexec/other-gate
 	`, os.Getenv(inside))
 	for _, l := range logins {
@@ -632,9 +633,6 @@ func (n *servedNodes) noGate(t *testing.T) {
 func (n *servedNodes) cancelled(t *testing.T) {
 	putFile(t, "/run/hang", "/usr/sbin/corosync-quorumtool\n")
 	defer os.Remove("/run/hang")
-	// The command's own limit must not be what ends it, so that outlasts testbed.Patience.
-	putFile(t, "/etc/pvelens-gate.time-factor", "10\n")
-	defer os.Remove("/etc/pvelens-gate.time-factor")
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan answer, 1)
 	go func() { ended <- n.as("pvelens", "gate").ask(ctx, "cluster-health", "--json") }()
