@@ -84,7 +84,8 @@ func (r *Stack) Sentence() string {
 		return fmt.Sprintf("%s has no current task %s.", show.ID(r.Project), place)
 	}
 	sentence := show.ID(r.Project) + " " + place + " is " + state
-	if len(off) > 0 {
+	hasOwnState := func(s model.StackService) bool { return s.State != state }
+	if len(off) > 0 && slices.ContainsFunc(r.Services, hasOwnState) {
 		sentence += show.Either(state == model.StackRunning, ", but ", ": ") + show.Few(off)
 	}
 	if missing := r.Missing(); missing != nil {

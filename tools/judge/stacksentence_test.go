@@ -12,6 +12,7 @@ func TestAStacksSentenceHasTheWordOfTheList(t *testing.T) {
 	for want, states := range map[string][2]string{
 		"is partial: ":                   {parse.StateRestarting, parse.StateRunning},
 		"is restarting: ":                {parse.StateRestarting, parse.StateExited},
+		"is down.":                       {parse.StateExited, parse.StateExited},
 		"is unhealthy: web is unhealthy": {parse.StateRunning, parse.StateRunning},
 	} {
 		var web, db model.Container
