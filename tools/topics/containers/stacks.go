@@ -60,6 +60,8 @@ type stackList struct {
 	unfiltered int
 	// uncompared are those of them of which it is not known whether they differ.
 	uncompared []stackRow
+	// differenceCounts ends the headline, since a narrow screen has no room for the column.
+	differenceCounts string
 }
 
 type stackRow struct {
@@ -221,6 +223,7 @@ func newStackList(j judge.Judge, in stacksIn, runtimes []stackread.Runtime, now 
 	if len(named) == 0 && out.isAboutDifferences() && out.uncompared != nil {
 		out.InShort = "No stack is known to match, but " + strconv.Itoa(len(out.uncompared)) + " could not be compared."
 	}
+	out.differenceCounts = countDifferences(out.Items)
 	out.FilesNotSearched = stackread.Unsearched(runtimes)
 	out.Items, out.Page = show.Cut(out.Items, in.Offset, in.Limit)
 	column.Record(stackColumns, out.view, out.Items)
@@ -285,7 +288,7 @@ func (l *stackList) HasUnfilteredRows() bool { return l.unfiltered > 0 }
 func (l *stackList) Tables() []show.Table {
 	t := column.Show(stackColumns, l.view, l.InShort, l.rowsForScreen())
 	if !l.view.Filters() { // its own sentence also counts the stacks in other states
-		t.Title = l.InShort
+		t.Title = show.Join(" ", l.InShort, l.differenceCounts)
 	}
 	t = t.Noted(toolkit.PageNote(l.Page, "stacks"))
 	t = l.withFileNotes(t)

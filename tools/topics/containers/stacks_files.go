@@ -3,6 +3,7 @@ package containers
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,6 +78,24 @@ func (l *stackList) isAboutDifferences() bool {
 
 func (l *stackList) showsDiffers() bool {
 	return l.view.Names("differs") || l.view.IsWide() || slices.ContainsFunc(l.Items, stackRow.hasDifferences)
+}
+
+// countDifferences says how many stacks differ from their files, and how many only have newer ones.
+func countDifferences(rows []stackRow) string {
+	var differing, newer int
+	for _, row := range show.Only(rows, stackRow.hasDifferences) {
+		if row.Differences[0].Kind == model.DiffersByTime {
+			newer++
+		} else {
+			differing++
+		}
+	}
+	sentence := func(count int, one, several string) string {
+		return show.If(count > 0, strconv.Itoa(count)+" "+show.Either(count == 1, one, several))
+	}
+	return show.Join(" ",
+		sentence(differing, "differs from its files.", "differ from their files."),
+		sentence(newer, "has a newer file.", "have newer files."))
 }
 
 // label adds the machine to the name of a stack that another machine has too.
