@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,8 +37,7 @@ type PxarExcludes struct {
 // Doubt says why a backup to Proxmox Backup Server may lack some of the directory src, or is "".
 func (e PxarExcludes) Doubt(src string) string {
 	for _, file := range e.Files {
-		dir := strings.TrimSuffix(file, ".pxarexclude")
-		if inside := strings.TrimSuffix(src, "/") + "/"; strings.HasPrefix(inside, dir) || strings.HasPrefix(dir, inside) {
+		if dir, src := path.Dir(file), path.Clean(src); Below(src, dir) || Below(dir, src) {
 			return show.ID(show.Clean(file)) + " may exclude some or all of it"
 		}
 	}
