@@ -26,7 +26,21 @@ type step struct {
 	name   string
 }
 
-const managementPorts = "22,3128,5900:5999,8006"
+// The ports of the built-in rules.
+const (
+	managementPorts       = "22,3128,5900:5999,8006"
+	migrationPorts        = "60000:60050"
+	dhcpClientPort        = "68"
+	upnpPort              = "1900"
+	iptablesCorosyncPorts = "5404:5405"
+	nftablesCorosyncPorts = "5405:5412"
+)
+
+// builtInPorts has every list of ports that a built-in inbound rule names.
+var builtInPorts = []string{
+	managementPorts, migrationPorts, dhcpClientPort, upnpPort, iptablesCorosyncPorts, nftablesCorosyncPorts,
+	macros["SMB"].tcp, macros["SMB"].udp,
+}
 
 func (f Filter) chain(b backend, d direction, t Target) *chain {
 	cluster := &f.Config.cluster
@@ -89,7 +103,7 @@ func (ch *chain) addDHCP() {
 	if ch.guest.options(ch.backend).noDHCP {
 		s.action, s.match = drop, when(ch.backend == nftables)
 	}
-	ch.addBuiltIn(inbound, macro{udp: "68"}, s)
+	ch.addBuiltIn(inbound, macro{udp: dhcpClientPort}, s)
 	ch.addBuiltIn(outbound, macro{udp: "67"}, s)
 }
 
@@ -121,15 +135,15 @@ func (ch *chain) addIPFilter() {
 func (ch *chain) addNftablesDefaults() {
 	management, m := ch.management()
 	ch.addBuiltIn(inbound, macro{tcp: managementPorts}, step{accept, management, m, "management"})
-	ch.addBuiltIn(inbound, macro{udp: "5405:5412"}, step{accept, everyAddress, always, "Corosync"})
+	ch.addBuiltIn(inbound, macro{udp: nftablesCorosyncPorts}, step{accept, everyAddress, always, "Corosync"})
 	ch.addBuiltIn(inbound, macros["SMB"], step{reject, everyAddress, always, "SMB, which nftables applies before all others,"})
-	ch.addBuiltIn(inbound, macro{udp: "1900"}, step{drop, everyAddress, always, "UPnP, which nftables applies before all others,"})
+	ch.addBuiltIn(inbound, macro{udp: upnpPort}, step{drop, everyAddress, always, "UPnP, which nftables applies before all others,"})
 }
 
 // addIptablesDefaults adds what follows a node's rules.
 func (ch *chain) addIptablesDefaults(node Node) {
 	management, m := ch.management()
-	ch.addBuiltIn(inbound, macro{tcp: managementPorts + ",60000:60050"}, step{accept, management, m, "management"})
+	ch.addBuiltIn(inbound, macro{tcp: managementPorts + "," + migrationPorts}, step{accept, management, m, "management"})
 	local, _ := ch.addresses(ch.local()) // as certain as the management set
 	ch.addBuiltIn(outbound, macro{tcp: managementPorts}, step{accept, local, m, "management"})
 	if len(node.Peers) == 0 {
@@ -142,7 +156,7 @@ func (ch *chain) addIptablesDefaults(node Node) {
 			corosync.peers = union(corosync.peers, host(peer))
 		}
 	}
-	ch.addBuiltIn(ch.direction, macro{udp: "5404:5405"}, corosync)
+	ch.addBuiltIn(ch.direction, macro{udp: iptablesCorosyncPorts}, corosync)
 }
 
 func (ch *chain) checkSyntax(fileName string, f *file) {

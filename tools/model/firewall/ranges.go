@@ -9,7 +9,7 @@ import (
 // Boundaries returns, in order, the ports after first and up to last at which a verdict may differ from that of the
 // port before.
 func (f Filter) Boundaries(first, last uint16) (ports []uint16) {
-	lists := []string{"68", managementPorts, "60000:60050", "5404:5405", "5405:5412", "1900", macros["SMB"].tcp, macros["SMB"].udp} // the built-in rules
+	lists := slices.Clone(builtInPorts)
 	for _, own := range []*file{&f.Config.cluster, f.Config.guests[f.VMID], f.hostFile()} {
 		if own == nil {
 			continue
