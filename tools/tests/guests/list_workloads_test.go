@@ -65,6 +65,34 @@ func TestTopLooksInsideOneGuest(t *testing.T) {
 	}
 }
 
+func TestTopListsTheContainersOfADockerHost(t *testing.T) {
+	env := collecttest.Replay(t, harness.Recorded("docker-hosts"), fixtures.Options{})
+	result, err := guests.TopTool.Call(t.Context(), env, json.RawMessage(`{"text":"nas"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	running := result.(*guests.Guests).Inside.Running
+	if len(running) == 0 {
+		t.Fatal("nothing runs there")
+	}
+	if screen := fmt.Sprint(result.Tables()[1:]); !strings.Contains(screen, running[0].Name) {
+		t.Errorf("%s is not in %s", running[0].Name, screen)
+	}
+}
+
+func TestTopSaysWhichOrdersAGuestsServicesLack(t *testing.T) {
+	env := collecttest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+	for by, isLacking := range map[string]bool{"node": false, "cpu": false, "memory": false, "wait": true, "disk": true, "network": true} {
+		result, err := guests.TopTool.Call(t.Context(), env, json.RawMessage(`{"text":"immich","by":"`+by+`"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if screen := fmt.Sprint(result.Tables()); strings.Contains(screen, "are sorted by CPU") != isLacking {
+			t.Errorf("by %s: %s", by, screen)
+		}
+	}
+}
+
 func TestWorkloadsSayWhatWasNotRead(t *testing.T) {
 	const process = "/proc/1/cgroup:0::/init.scope\n"
 	log := " 5 /var/lib/docker/containers/" + strings.Repeat("a", 64) + "/a-json.log\n"

@@ -27,7 +27,7 @@ type guestsIn struct {
 	toolkit.Common
 	Text string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
 	Node string `json:"node,omitempty" help:"only on this node"`
-	By   string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait,disk,network" default:"node"`
+	By   string `json:"by,omitempty" help:"sort order; node means cpu, and a guest's services have only cpu and memory" enum:"node,cpu,memory,wait,disk,network" default:"node"`
 	toolkit.PagedForPeople
 }
 

@@ -36,6 +36,9 @@ func (l *Guests) Tables() []show.Table {
 	}
 	ranking.Colours = show.Each(rows, func(g GuestInUse) map[string]show.Colour { return map[string]show.Colour{"memory": g.memoryColour} })
 	if l.Inside != nil {
+		if l.by != "cpu" && l.by != "memory" {
+			ranking = ranking.Noted("Its services and containers are sorted by CPU, because only their CPU and memory are measured.")
+		}
 		return append([]show.Table{ranking}, l.Inside.Screen()...)
 	}
 	if len(rows) > 1 {

@@ -23,7 +23,7 @@ func topOfDockerHost(s *session.Session, in guestsIn, noGuest error) (*Guests, e
 	if err != nil {
 		return nil, err
 	}
-	out := &Guests{Items: []GuestInUse{}}
+	out := &Guests{Items: []GuestInUse{}, busiest: true, by: in.By}
 	out.setInside(hosts[0].Name(), report, in.Limit)
 	return out, nil
 }
