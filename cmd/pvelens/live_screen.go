@@ -215,7 +215,7 @@ func (state watchState) describeFailure() string {
 	return state.describeAge() + ", because reading failed: " + show.Clip(show.Clean(session.AsError(state.failure).Message), longest) + "."
 }
 
-const cutNotice = "and %d more lines; enlarge the terminal to see them"
+const cutNotice = "and %d more lines; enlarge the terminal"
 
 // firstLines cuts a text that is higher than its screen, and says so. A line that is never
 // broken, since it is to be pasted, may take several rows.

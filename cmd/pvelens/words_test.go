@@ -60,7 +60,7 @@ func TestSilentHosts(t *testing.T) {
 
 // The first lines say most: a low screen keeps them, and says how many it lacks.
 func TestLowScreen(t *testing.T) {
-	for height, want := range map[int]string{0: "a\nb\nc\nd\n", 4: "a\nb\nc\nd\n", 3: "a\nb\nand 2 more lines; enlarge the terminal to see them\n"} {
+	for height, want := range map[int]string{0: "a\nb\nc\nd\n", 4: "a\nb\nc\nd\n", 3: "a\nb\nand 2 more lines; enlarge the terminal\n"} {
 		if got := firstLines("a\nb\nc\nd\n", 80, height); got != want {
 			t.Errorf("%d: got %q, want %q", height, got, want)
 		}
@@ -69,7 +69,7 @@ func TestLowScreen(t *testing.T) {
 	if got := firstLines(text, 10, 4); got != text {
 		t.Errorf("cut although it fits: %q", got)
 	}
-	if got, want := firstLines(text, 5, 4), "a\n\x1b[36m1234567890\x1b[0m\nand 2 more lines; enlarge the terminal to see them\n"; got != want {
+	if got, want := firstLines(text, 5, 4), "a\n\x1b[36m1234567890\x1b[0m\nand 2 more lines; enlarge the terminal\n"; got != want {
 		t.Errorf("on a narrow screen: got %q, want %q", got, want)
 	}
 }
