@@ -12,7 +12,6 @@ func TestAStacksSentenceHasTheWordOfTheList(t *testing.T) {
 	for want, states := range map[string][2]string{
 		"is partial: ":                   {parse.StateRestarting, parse.StateRunning},
 		"is restarting: ":                {parse.StateRestarting, parse.StateExited},
-		"is down.":                       {parse.StateExited, parse.StateExited},
 		"is unhealthy: web is unhealthy": {parse.StateRunning, parse.StateRunning},
 	} {
 		var web, db model.Container
@@ -22,5 +21,14 @@ func TestAStacksSentenceHasTheWordOfTheList(t *testing.T) {
 		if got := stack.Sentence(); !strings.Contains(got, want) {
 			t.Errorf("with containers that are %s: %s", states, got)
 		}
+	}
+}
+
+func TestAStacksSentenceDoesNotRepeatItsStateForEachService(t *testing.T) {
+	var web model.Container
+	web.Project, web.Service, web.State = "shop", "web", parse.StateExited
+	stack := Stack{ComposeStack: model.StackOf([]model.Container{web}, "shop")}
+	if got := stack.Sentence(); !strings.HasSuffix(got, " is down.") || strings.Contains(got, "web") {
+		t.Error(got)
 	}
 }

@@ -95,7 +95,8 @@ func TestPageAgreesWithTheCommands(t *testing.T) {
 			}
 		}
 		stacks, table := call(t, env, containers.StacksTool, `{}`).Tables()[0], told(between(page, `id="stacks">`, "</section>"))
-		wantAll(t, table, strings.TrimSuffix(stacks.Title, "."))
+		tally, _, _ := strings.Cut(stacks.Title, ".")
+		wantAll(t, table, tally)
 		for _, row := range stacks.Rows {
 			wantAll(t, table, strings.Join(row[:3], " "))
 			if name, state := row[0], strings.Fields(row[2])[0]; state == "partial" || state == "unhealthy" {
