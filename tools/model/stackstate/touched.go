@@ -29,8 +29,8 @@ func (f Facts) withTouches(inputs []input, beside []model.Container) []input {
 	})
 }
 
-// isSwept reports whether a file was changed together with the whole machine, or with a tree that has more than its
-// own directory. Such a change leaves no older file behind.
+// isSwept reports whether a file was changed together with the whole machine, with a tree that has more than its
+// own directory, or with all other files of a machine's only directory. Such a change leaves no older file behind.
 func (f Facts) isSwept(file stackfiles.File, since time.Time, beside []model.Container) bool {
 	if target, isLink := f.Files.File(file.Target); isLink {
 		file = target
@@ -41,8 +41,10 @@ func (f Facts) isSwept(file stackfiles.File, since time.Time, beside []model.Con
 	}
 	own := path.Dir(file.Path)
 	isOlder := func(other stackfiles.File) bool { return !other.IsLink && !other.ChangedAt.After(since) }
+	isAlone := len(f.Files.FilesBelow(own)) == len(f.Files.Files)
 	isWitness := func(other stackfiles.File) bool {
-		return !other.IsLink && !model.Below(other.Path, own) && other.IsTouched() && isTogether(other.ChangedAt)
+		isApart := isAlone && other.Path != file.Path || !model.Below(other.Path, own)
+		return !other.IsLink && isApart && other.IsTouched() && isTogether(other.ChangedAt)
 	}
 	for tree := own; tree != "/"; {
 		tree = path.Dir(tree)

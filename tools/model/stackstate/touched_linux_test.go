@@ -24,6 +24,9 @@ func TestEditsThatKeepAFilesTime(t *testing.T) {
 		"cp -a of all its files": {`cp -a /run/old/. .`, touched + shopFile},
 		"mv":                     {`mv older .env`, touched + envFile},
 		"chown of all stacks":    {`chown -R 0 /opt/stacks`, ""},
+		"chown of a lone stack":  {`rm -r ../wiki; chown -R 0 .`, ""},
+		"cp -p in a lone stack":  {`rm -r ../wiki; cp -p /run/old/compose.yaml .`, touched + shopFile},
+		"cp -p of a lone file":   {`rm -r ../wiki .env older; cp -p /run/old/compose.yaml .`, touched + shopFile},
 		"chown of a machine":     {`rm -r ../wiki; chown -R 0 /etc/host.conf /opt`, ""},
 		"restore of a machine":   {`rm -r ../wiki; tar -cf /run/a.tar -C / etc/host.conf opt; tar -xf /run/a.tar -C /`, ""},
 	} {
