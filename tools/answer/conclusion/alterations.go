@@ -15,11 +15,13 @@ func (f Facts) isAltered(part trace.Part) bool {
 }
 
 // addAlterations cites the changes to routes and Proxmox settings, and one change for each part that would
-// otherwise be called fine. Beside a cause or an update, those others are left to the path and the leads.
+// otherwise be called fine. Beside a cause, an update or an edit of what is broken, those others are left to the
+// path and the leads.
 func (t trouble) addAlterations(a *Answer) {
 	const mostChanges = 5
 	unexplained := show.Only(t.Outcome.Fine, func(part trace.Part) bool { return !t.isInDoubt(part) })
-	if t.isExplained() || t.Replacement != nil && t.Replacement.OfImage {
+	isEditedFault := t.Fault != nil && t.Change != nil && t.Change.Tie >= diagnosis.OwnJustBefore
+	if t.isExplained() || isEditedFault || t.Replacement != nil && t.Replacement.OfImage {
 		unexplained = nil
 	}
 	for _, altered := range t.Evidence.Alterations {
