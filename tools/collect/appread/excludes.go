@@ -10,7 +10,6 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/parse/appfiles"
 	"pvelens/tools/session"
-	"pvelens/tools/show"
 )
 
 // FindPxarExcludes searches a running LXC guest's root filesystem from its node. If the guest has Docker, the search
@@ -37,9 +36,6 @@ func excludesOnRoot(s *session.Session, place *docker.DockerPlace) ([]string, er
 	if err != nil {
 		return nil, err
 	}
-	out, err := docker.RunOn(s, docker.NewDockerHost(place.Entry), "database-files", pid)
-	if err == nil && out.Exit == session.ExitTimedOut {
-		err = session.Errorf(show.Timeout, "%s: %s exceeded its time limit", place.Name(), out.Form.ID)
-	}
-	return appfiles.PxarExcludes(out.Stdout, pid), err
+	out, err := runFind(s, docker.NewDockerHost(place.Entry), "database-files", pid)
+	return appfiles.PxarExcludes(out, pid), err
 }
