@@ -58,6 +58,10 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 
 func checkGuestFirewall(t *Target) []*judge.Finding {
 	vmid := t.Guest.Row.VMID
+	if err := t.Place.In.FirewallDoubt(vmid); err != nil {
+		t.Miss(err)
+		return nil
+	}
 	firewalls := t.Cluster.Facts.Firewalls
 	facts := judge.FirewallFacts{Devices: judge.FirewalledDevices(*t.Guest, firewalls), Rules: firewalls[vmid].Rules, Options: firewalls[vmid].Options}
 	if len(facts.Devices) == 0 {

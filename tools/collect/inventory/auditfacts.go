@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
+	"pvelens/tools/show"
 )
 
 // AuditFactsOf returns what a cluster's files say about the given guests, which must have a
@@ -34,4 +35,15 @@ func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Plac
 		facts.Replication = c.Cluster.ReplicationJobs
 	}
 	return facts
+}
+
+// FirewallDoubt says why it is not known what the switches of a guest's firewall mean, or is nil.
+func (c *Cluster) FirewallDoubt(vmid int) error {
+	if !c.Firewalls[vmid].HasWords {
+		return nil
+	}
+	if c.firewallErr == nil && (c.firewallFiles == nil || !c.firewallFiles.HasGuest(vmid)) {
+		return session.Errorf(show.Internal, "%d.fw was not read", vmid)
+	}
+	return c.firewallErr
 }

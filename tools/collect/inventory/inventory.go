@@ -35,6 +35,7 @@ type Parts struct {
 	Firewalls map[int]parse.Firewall // by VMID, that of the datacenter is 0
 	// firewallFiles are read only if the backend decides what a switch in them means.
 	firewallFiles *firewall.Config
+	firewallErr   error
 	problems      map[Need]error
 	noStorages    bool // storage.cfg seemed empty
 }
@@ -200,7 +201,7 @@ func readParts(s *session.Session, e *session.Entry, n Need, p *Parts) {
 			all, err := session.Hear(s, e, "pools", parse.Pools)
 			p.Pools, p.Firewalls = all.Pools, all.Firewalls
 			if hasWords := func(f parse.Firewall) bool { return f.HasWords }; slices.ContainsFunc(slices.Collect(maps.Values(all.Firewalls)), hasWords) {
-				p.firewallFiles, _ = session.Hear(s.Isolated(), e, "firewall-config", firewall.ParseForListing) // the checks of ports report a failure
+				p.firewallFiles, p.firewallErr = session.Hear(s.Isolated(), e, "firewall-config", firewall.ParseForListing)
 			}
 			return err
 		}},
