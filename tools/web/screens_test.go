@@ -81,7 +81,7 @@ func (v visit) tour(url string, s screen) {
 	ground := map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(20, 23, 26)"}[s.scheme]
 	v.check(fmt.Sprintf(`innerWidth == %d && innerHeight == %d && getComputedStyle(one(":root")).backgroundColor == %q`, s.width, s.height, ground))
 	v.check(`scrollY == 0 && [one("h1"), ...all(".outage, .casualties > *"), one(".need h3")].every(seen) && fits(one(":root"))`)
-	v.check(`seen(one(".apps li")) || innerWidth < 700 && all(".casualties > *").length > 6`) // a phone cannot show it all
+	v.check(`seen(one("#apps") ? one(".apps li") : one(".area button")) || innerWidth < 700 && all(".casualties > *").length > 6`) // a phone cannot show it all
 	v.check(`all("#problems > .need > summary h3, .casualties > *").every(fits)`)
 	v.check(`performance.getEntriesByType("resource").every(r => r.name.includes(location.host || "none")) && document.scripts.length == all(".live").length`)
 	v.keep("first")
