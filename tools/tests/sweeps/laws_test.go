@@ -125,7 +125,7 @@ func TestAllAnswersKeepTheLaws(t *testing.T) {
 // tells a finding that the audit does not tell, or with another severity. What
 // the audit does not look at, all other tools judge alike.
 func allToolsJudgeAlike(t *testing.T, all []harness.Exchange) {
-	notAudited := map[string]bool{"GUEST_BALLOON_PRESSURE": true} // only in a deep scan
+	notAudited := map[string]bool{"GUEST_BALLOON_PRESSURE": true, "DATABASE_IN_CONTAINER": true} // only in a deep scan
 	for _, s := range judge.Group(nil, judge.AuditFilter{}, nil).NotLookedAt {
 		for _, code := range s.Codes {
 			notAudited[code] = true
