@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/lxc"
 	"pvelens/tools/judge"
 )
@@ -58,11 +59,11 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 
 func checkGuestFirewall(t *Target) []*judge.Finding {
 	vmid := t.Guest.Row.VMID
-	if err := t.Place.In.FirewallDoubt(vmid); err != nil {
+	firewalls, err := inventory.ReadFirewalls(t.Session, t.Place)
+	if err != nil {
 		t.Miss(err)
 		return nil
 	}
-	firewalls := t.Cluster.Facts.Firewalls
 	facts := judge.FirewallFacts{Devices: judge.FirewalledDevices(*t.Guest, firewalls), Rules: firewalls[vmid].Rules, Options: firewalls[vmid].Options}
 	if len(facts.Devices) == 0 {
 		t.NotApplicable("the guest's firewall is not in effect")

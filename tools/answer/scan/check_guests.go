@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/logread"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
@@ -47,6 +48,9 @@ func checkGuestState(t *Target) []*judge.Finding {
 	facts := t.Cluster.Facts
 	facts.Guests = []model.AuditGuest{*t.Guest}
 	facts.Nodes = map[string]model.AuditNode{}
+	firewalls, err := inventory.ReadFirewalls(t.Session, t.Place)
+	t.Miss(err)
+	facts.Firewalls = firewalls
 	guest := t.Guest.GuestLook
 	guest.Tasks = judge.TasksSource.Get(t).Tasks
 	if guest.ArrivingLock() { // the task that holds the lock may run on another node

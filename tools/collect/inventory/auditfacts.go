@@ -1,9 +1,8 @@
 package inventory
 
 import (
-	"maps"
-
 	"pvelens/tools/model"
+	"pvelens/tools/model/firewall"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -14,7 +13,7 @@ import (
 func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Place) *model.AuditFacts {
 	facts := &model.AuditFacts{
 		Name:      inv.Label(c),
-		Firewalls: maps.Clone(c.Firewalls),
+		Firewalls: c.Firewalls,
 		Nodes:     map[string]model.AuditNode{},
 		Named:     map[string][]parse.NamedAddress{},
 		Now:       s.Judged,
@@ -24,9 +23,6 @@ func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Plac
 		guest := model.AuditGuest{GuestLook: p.Filed()}
 		guest.Now = s.Judged
 		facts.Guests = append(facts.Guests, guest)
-		if own := c.Firewalls[p.VMID]; own.HasWords && c.firewallFiles != nil {
-			facts.Firewalls[p.VMID] = c.firewallFiles.AsNftablesReads(p.Node, p.VMID, own)
-		}
 		if p.Config.BadLines > 0 {
 			facts.Whole = false
 		}
@@ -37,13 +33,19 @@ func AuditFactsOf(s *session.Session, inv *Inventory, c *Cluster, places []*Plac
 	return facts
 }
 
-// FirewallDoubt says why it is not known what the switches of a guest's firewall mean, or is nil.
-func (c *Cluster) FirewallDoubt(vmid int) error {
-	if !c.Firewalls[vmid].HasWords {
-		return nil
+// ReadFirewalls returns the firewalls of the datacenter and of one guest, by VMID. It sends a
+// command only if the backend of the guest's node decides what a switch means.
+func ReadFirewalls(s *session.Session, p *Place) (map[int]parse.Firewall, error) {
+	own := p.In.Firewalls[p.VMID]
+	if own.HasWords {
+		files, err := session.Hear(s.Isolated(), p.In.Server, "firewall-config", firewall.ParseForListing)
+		if err != nil {
+			return nil, err
+		}
+		if !files.HasGuest(p.VMID) {
+			return nil, session.Errorf(show.Internal, "%d.fw was not read", p.VMID)
+		}
+		own = files.AsNftablesReads(p.Node, p.VMID, own)
 	}
-	if c.firewallErr == nil && (c.firewallFiles == nil || !c.firewallFiles.HasGuest(vmid)) {
-		return session.Errorf(show.Internal, "%d.fw was not read", vmid)
-	}
-	return c.firewallErr
+	return map[int]parse.Firewall{0: p.In.Firewalls[0], p.VMID: own}, nil
 }

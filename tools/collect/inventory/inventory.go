@@ -8,7 +8,6 @@ import (
 
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
-	"pvelens/tools/model/firewall"
 	"pvelens/tools/model/places"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
@@ -28,16 +27,13 @@ const (
 
 // Parts are the outputs that a need asks for, of one member.
 type Parts struct {
-	Configs   []parse.GuestConfig
-	Pools     []parse.Pool
-	Cluster   *parse.ClusterConfigs
-	Ha        *parse.HAState
-	Firewalls map[int]parse.Firewall // by VMID, that of the datacenter is 0
-	// firewallFiles are read only if the backend decides what a switch in them means.
-	firewallFiles *firewall.Config
-	firewallErr   error
-	problems      map[Need]error
-	noStorages    bool // storage.cfg seemed empty
+	Configs    []parse.GuestConfig
+	Pools      []parse.Pool
+	Cluster    *parse.ClusterConfigs
+	Ha         *parse.HAState
+	Firewalls  map[int]parse.Firewall // by VMID, that of the datacenter is 0
+	problems   map[Need]error
+	noStorages bool // storage.cfg seemed empty
 }
 
 // A Cluster is one cluster, or one lone node, as one of its members sees it.
@@ -200,9 +196,6 @@ func readParts(s *session.Session, e *session.Entry, n Need, p *Parts) {
 		{NeedPools, func() error {
 			all, err := session.Hear(s, e, "pools", parse.Pools)
 			p.Pools, p.Firewalls = all.Pools, all.Firewalls
-			if hasWords := func(f parse.Firewall) bool { return f.HasWords }; slices.ContainsFunc(slices.Collect(maps.Values(all.Firewalls)), hasWords) {
-				p.firewallFiles, p.firewallErr = session.Hear(s.Isolated(), e, "firewall-config", firewall.ParseForListing)
-			}
 			return err
 		}},
 		{NeedHA, func() (err error) {
