@@ -51,7 +51,7 @@ func runFind(s *session.Session, place *docker.DockerPlace, command string, pids
 	case out.Exit == session.ExitTimedOut:
 		err = session.Errorf(show.Timeout, "%s: %s exceeded its time limit", place.Name(), out.Form.ID)
 	case out.Exit > 1:
-		err = session.Wrapf(session.ExitError(out), "%s", place.Name())
+		err = session.Wrapf(session.FailureOf(out), "%s", place.Name())
 	}
 	return out.Stdout, err
 }
