@@ -129,9 +129,9 @@ func (f Filter) builtInRules(devices []string) (before, after []ListedRule) {
 	switch {
 	case !f.isOn():
 	case f.VMID == 0 && usesIptables:
-		after = append(after, builtIn(management+",60000:60050", local))
+		after = append(after, builtIn(management+","+migrationPorts, local))
 	case f.VMID == 0:
-		before = append(before, builtIn(management, local), builtIn("IN SMB(REJECT)", ""), builtIn("IN DROP -p udp -dport 1900", ""))
+		before = append(before, builtIn(management, local), builtIn("IN SMB(REJECT)", ""), builtIn("IN DROP -p udp -dport "+upnpPort, ""))
 	default:
 		for _, device := range show.Only(devices, f.listingScope().hasIPFilter) {
 			before = append(before, builtIn("OUT DROP -source !+guest/ipfilter-"+device+" -i "+device, "the IP filter, which can also permit the device's configured addresses"))
