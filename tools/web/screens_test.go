@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pvelens/fixtures"
@@ -74,6 +75,9 @@ func (v visit) keep(what string) {
 	}
 }
 
+// withoutApps names the page whose guests run no application, so that its map comes first.
+const withoutApps = "3"
+
 // tour uses only the keyboard.
 func (v visit) tour(url string, s screen) {
 	v.resize(s)
@@ -81,7 +85,11 @@ func (v visit) tour(url string, s screen) {
 	ground := map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(20, 23, 26)"}[s.scheme]
 	v.check(fmt.Sprintf(`innerWidth == %d && innerHeight == %d && getComputedStyle(one(":root")).backgroundColor == %q`, s.width, s.height, ground))
 	v.check(`scrollY == 0 && [one("h1"), ...all(".outage, .casualties > *"), one(".need h3")].every(seen) && fits(one(":root"))`)
-	v.check(`seen(one("#apps") ? one(".apps li") : one(".area button")) || innerWidth < 700 && all(".casualties > *").length > 6`) // a phone cannot show it all
+	first := ".apps li"
+	if strings.HasPrefix(v.name, withoutApps) {
+		first = ".area button"
+	}
+	v.check(`seen(one("` + first + `")) || innerWidth < 700 && all(".casualties > *").length > 6`) // a phone cannot show it all
 	v.check(`all("#problems > .need > summary h3, .casualties > *").every(fits)`)
 	v.check(`performance.getEntriesByType("resource").every(r => r.name.includes(location.host || "none")) && document.scripts.length == all(".live").length`)
 	v.keep("first")
@@ -153,11 +161,11 @@ func tourEveryScreen(t *testing.T, start func() browser) {
 	m := withNight(t, 20, "postgres is not running")
 	m.finishScan(t, usual, usual.Sentence)
 	for name, url := range map[string]string{
-		"3":     saved(t, labWith(1, 3)),
-		"20":    saved(t, scanned(t, fixtures.Homelab())),
-		"200":   saved(t, scanned(t, harness.Generate(harness.Size{Nodes: 4, Guests: 200}))),
-		"usual": saved(t, usual),
-		"live":  fmt.Sprintf("http://phone:%s@%s/", m.token, m.address),
+		withoutApps: saved(t, labWith(1, 3)),
+		"20":        saved(t, scanned(t, fixtures.Homelab())),
+		"200":       saved(t, scanned(t, harness.Generate(harness.Size{Nodes: 4, Guests: 200}))),
+		"usual":     saved(t, usual),
+		"live":      fmt.Sprintf("http://phone:%s@%s/", m.token, m.address),
 	} {
 		for i, s := range screens {
 			visit{b, t, fmt.Sprint(name, "-", s.width, s.scheme)}.tour(fmt.Sprint(url, "?visit=", i), s)
