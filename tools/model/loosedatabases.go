@@ -27,6 +27,9 @@ type LooseDatabase struct {
 // DatabaseSearch is what was found in a container's layer, and below the root of its machine.
 type DatabaseSearch struct{ InLayer, OnMachine []appfiles.File }
 
+// DatabaseStandIn marks the name of a database server in an anonymised recording. Random consonants follow it.
+const DatabaseStandIn = "database"
+
 // serverDirectories are those that the images of database servers declare as volumes.
 var serverDirectories = []string{"/var/lib/postgresql/data", "/var/lib/postgresql", "/var/lib/mysql", "/data/db"}
 
@@ -71,7 +74,7 @@ var (
 	// DatabaseImage matches the image of a database server or cache in any registry and namespace, with any tag or digest.
 	DatabaseImage = regexp.MustCompile(`(^|/)(postgres|postgresql(-repmgr)?|vchord-postgres|pgvector|pgvecto-rs|postgis|timescaledb(-ha)?|` +
 		`mariadb(-aria|-galera)?|mysql(-server)?|mongo|mongodb(-community-server)?|percona-server(-mongodb)?|` +
-		`redis(-stack(-server)?)?|valkey)(-[0-9]+)?([:@][^/]*)?$`)
+		`redis(-stack(-server)?)?|valkey|` + DatabaseStandIn + `[^aeiou\W]{5,})(-[0-9]+)?([:@][^/]*)?$`)
 	// disposable matches what programs can make again.
 	disposable = regexp.MustCompile(`(?i)cache|session|celerybeat|\b(te?mp|logs?)\b|geoip|/(cert[89]|key[34]|thumbs|aliases)\.db$`)
 )

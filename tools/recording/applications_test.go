@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/tools/model"
 	"pvelens/tools/parse"
 )
 
 func TestGuestsNamedAfterApplicationsAreAnonymised(t *testing.T) {
 	const names = `jellyfin plex Plex embyserver tdarr ollama frigate sonarr radarr lidarr readarr qbittorrent
 		qbittorrent-nox transmission deluged nzbget sabnzbd zigbee zigbee2mqtt z2m zwave zwave-js-ui deconz
-		media-server downloader library inference`
+		media-server downloader library inference postgres postgresql mysql mariadb mongo redis valkey`
 	for name := range strings.FieldsSeq(names) {
 		config := "/etc/pve/nodes/pve1/lxc/101.conf:hostname: " + name + "\n"
 		var r Recording
@@ -27,6 +28,24 @@ func TestGuestsNamedAfterApplicationsAreAnonymised(t *testing.T) {
 		}
 		if renamed := filter.Text(name); parse.NamesSerialApplication(renamed) != parse.NamesSerialApplication(name) {
 			t.Errorf("%s became %s, which changes whether it needs a serial port", name, renamed)
+		}
+	}
+}
+
+func TestADatabaseInAnAnonymousVolumeSurvives(t *testing.T) {
+	rename := Renamer("a key")
+	for image, directory := range map[string]string{
+		"postgres:16":                 "/var/lib/postgresql/data",
+		"docker.io/library/postgres":  "/var/lib/postgresql",
+		"lscr.io/linuxserver/mariadb": "/var/lib/mysql",
+		"mysql:8.4":                   "/var/lib/mysql",
+		"mongo:7":                     "/data/db",
+	} {
+		volume := parse.ContainerMount{Destination: rename(directory), Anonymous: true}
+		c := model.Container{Image: rename(image), Told: &parse.ContainerDetail{}}
+		c.Told.Mounts = []parse.ContainerMount{volume}
+		if len(model.LooseDatabases(c, model.DatabaseSearch{})) != 1 {
+			t.Errorf("%s with %s became %s with %s, which is no database", image, directory, c.Image, volume.Destination)
 		}
 	}
 }
