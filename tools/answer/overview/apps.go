@@ -18,6 +18,7 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/blockdevices"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
@@ -76,20 +77,24 @@ func (m *appMachine) read(s *session.Session) (natives []apps.Native) {
 		func() { natives = appread.ReadNatives(s, guest, m.Host) },
 		func() { m.databases = appread.SearchDatabases(s, m.place, m.Host) },
 	}
+	// Only readBackups may touch m.files until all reads have ended.
+	var vmMounts blockdevices.VMMounts
+	var lxcMounts []parse.GuestMount
 	if guest != nil {
 		_ = m.place.Reach() // before the reads share the place; each of them meets the failure again
 		m.files.Kind, m.files.Config = guest.Type, guest.Config
 		reads = append(reads,
 			func() { m.readBackups(s) },
-			func() { m.files.VM = appread.ReadVMMounts(s, m.place, m.Host) },
+			func() { vmMounts = appread.ReadVMMounts(s, m.place, m.Host) },
 			func() {
 				if m.Kind == services.LXC && len(m.Runtimes) > 0 {
-					m.files.Mounts = docker.ReadGuestMounts(s, m.place)
+					lxcMounts = docker.ReadGuestMounts(s, m.place)
 				}
 			},
 		)
 	}
 	concurrent.Together(reads...)
+	m.files.VM, m.files.Mounts = vmMounts, lxcMounts
 	return natives
 }
 
