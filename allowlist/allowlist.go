@@ -28,7 +28,8 @@ var programs = []program{
 		name: "env", options: "-i -u=NAME -C=/",
 		operands: lines{
 			"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND", "TZ=UTC COMMAND",
-			vmPath + " " + vmLocale + " COMMAND", GuestPath + " HOME=/ COMMAND",
+			vmPath + " " + textLocale + " COMMAND", vmPath + " " + byteLocale + " COMMAND",
+			GuestPath + " HOME=/ COMMAND",
 		},
 		why: "Only removes variables and sets the directory, PATH, HOME, TMPDIR, TZ or LC_ALL.",
 	},
@@ -399,11 +400,14 @@ var slots = []slot{
 // variables of the node's login shell, such as a PBS password, do not reach it.
 const GuestPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-// Over a VM's own SSH, these replace what the guest agent inherits from the init system:
-// a PATH that includes Ubuntu's snaps, such as Docker, and a UTF-8 locale.
+// Over a VM's own SSH, vmPath and a locale replace what the guest agent inherits from the
+// init system. It includes Ubuntu's snaps, such as Docker.
+const vmPath = GuestPath + ":/snap/bin"
+
+// A command has the first locale, unless it has the trait MatchesBytes.
 const (
-	vmPath   = GuestPath + ":/snap/bin"
-	vmLocale = "LC_ALL=C.UTF-8"
+	textLocale = "LC_ALL=C.UTF-8"
+	byteLocale = "LC_ALL=C"
 )
 
 // vmLoginCommands test a login and identify its machine. Besides them, a VM's own SSH
@@ -415,7 +419,7 @@ var vmLoginCommands = argv{"probe", ClientOnly, "gate-version", "host-macs"}
 // needs, except for variables that select another daemon.
 var (
 	guestWords   = argv{"/usr/bin/env", "-i", GuestPath}
-	vmWords      = argv{"/usr/bin/env", "-i", vmPath, vmLocale}
+	vmWords      = argv{"/usr/bin/env", "-i", vmPath} // followed by the command's locale
 	runtimeWords = argv{
 		"/usr/bin/env", "-u", "DOCKER_HOST", "-u", "DOCKER_CONTEXT", "-u", "DOCKER_TLS",
 		"-u", "DOCKER_TLS_VERIFY", "-u", "CONTAINER_HOST", "-u", "CONTAINER_CONNECTION",

@@ -139,6 +139,14 @@ func (f Form) ReadsLogs() bool { return f.output == logText }
 // Is reports whether the form has a trait.
 func (f Form) Is(t Trait) bool { return slices.Contains(traits[t], f.ID) }
 
+// Locale returns the variable that sets the form's locale, as NAME=VALUE.
+func (f Form) Locale() string {
+	if f.Is(MatchesBytes) {
+		return byteLocale
+	}
+	return textLocale
+}
+
 // Has reports whether e is or includes one.
 func (e Effect) Has(one Effect) bool {
 	return slices.Contains(strings.Split(string(e), ", "), string(one))

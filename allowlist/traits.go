@@ -1,6 +1,6 @@
 package allowlist
 
-// Traits tell the client how to treat a command's reply. None of them permits anything, so they
+// Traits say how to treat a command and its reply. None of them permits anything, so they
 // are not part of a hash.
 const (
 	// NeverShared replies are not given to another call.
@@ -11,6 +11,10 @@ const (
 	Survey Trait = "survey"
 	// ShowsOwnCgroup commands also print the cgroup of whoever runs them.
 	ShowsOwnCgroup Trait = "shows own cgroup"
+
+	// MatchesBytes commands run in the locale C. In UTF-8, they would be slower, and would miss a
+	// name that is no valid text, such as that of a process which the kernel has cut in a letter.
+	MatchesBytes Trait = "matches bytes"
 
 	// WholeWithoutRoot commands either print for any user what they print for root, or show that
 	// they could not. Most others skip in silence what they may not read.
@@ -45,6 +49,17 @@ var traits = map[Trait]argv{
 	},
 	Survey:         {"qemu-survey", "qemu-busybox-survey"},
 	ShowsOwnCgroup: {"qemu-services", "qemu-overview"},
+
+	MatchesBytes: {
+		"processes", "processes-by-pid", "process-owners", "guest-processes", "cgroups",
+		"lxc-services", "lxc-services-by-pid", "host-processes", "host-services",
+		"qemu-processes", "qemu-services", "qemu-overview",
+		"sockets", "listeners", "lxc-routes", "host-container-sockets", "qemu-container-sockets",
+		"lxc-automounts", "lxc-mount-tables", "lxc-mountinfo",
+		"lxc-unit-links", "lxc-runtime-traces", "lxc-system-files", "lxc-resolvers",
+		"lxc-script-versions", "host-database-files", "qemu-database-files",
+		"host-macs", "storage-history",
+	},
 
 	WholeWithoutRoot: {
 		"qemu-services", "qemu-kernel-tables", "qemu-df", "qemu-df-inodes", "qemu-route-rules",

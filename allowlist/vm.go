@@ -33,7 +33,7 @@ func (f Form) TimeoutInVM() time.Duration {
 }
 
 // VMEnvironment returns the entire environment of the arguments of [Command.InVM].
-func VMEnvironment() []string { return []string{vmPath, vmLocale} }
+func (f Form) VMEnvironment() []string { return []string{vmPath, f.Locale()} }
 
 // WireToVM is [Command.WireWith] for the VM's own SSH server. Of qm guest exec it renders only
 // [Command.InVM], except for a gate, which checks the whole line itself. It returns "" for a
@@ -52,7 +52,7 @@ func (c Command) WireToVM(vmid int, b Become, x TimeFactor) string {
 // vmPrefix begins with sudo, which would otherwise replace PATH and add variables, and whose
 // command only a timeout that runs as root can kill.
 func (f Form) vmPrefix(b Become, x TimeFactor) argv {
-	words := slices.Concat(vmWords, timeoutPrefix(x.Of(f.TimeoutInVM())))
+	words := slices.Concat(vmWords, argv{f.Locale()}, timeoutPrefix(x.Of(f.TimeoutInVM())))
 	if f.Raised(b) {
 		return slices.Concat(sudoWords, words)
 	}

@@ -13,6 +13,24 @@ import (
 	"pvelens/allowlist"
 )
 
+func TestACommandIsSentWithItsOwnLocale(t *testing.T) {
+	s := newServer(t)
+	envs := make(chan []string, 1)
+	s.run = func(c *call) {
+		if !isProbe(c) {
+			envs <- c.env
+		}
+		answer(c)
+	}
+	s.start()
+	if _, err := newPool(t).Run(t.Context(), s.hostOf("pve1"), command(t, allowlist.ByID("processes").Words()...)); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]string{"LC_ALL=C"}, <-envs); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestRun(t *testing.T) {
 	s := newServer(t)
 	envs := make(chan []string, 10)

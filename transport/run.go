@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
@@ -161,11 +162,11 @@ func (cn *conn) session(ctx context.Context, h *Host, c allowlist.Command, out, 
 		return ctx.Err() // nobody waits for it
 	}
 	ss.Stdout, ss.Stderr = out, errs
-	return cn.send(ctx, ss, h.wire(c), h.Become == allowlist.ViaGate)
+	return cn.send(ctx, ss, h.wire(c), c.Form().Locale(), h.Become == allowlist.ViaGate)
 }
 
 // send runs line and waits for its end.
-func (cn *conn) send(ctx context.Context, ss *ssh.Session, line string, holdStdin bool) error {
+func (cn *conn) send(ctx context.Context, ss *ssh.Session, line, locale string, holdStdin bool) error {
 	// TERM reaches only commands of normal users; the time limit that goes with the
 	// command, or the gate, ends those of root.
 	stop := context.AfterFunc(ctx, func() {
@@ -180,7 +181,8 @@ func (cn *conn) send(ctx context.Context, ss *ssh.Session, line string, holdStdi
 			return err
 		}
 	}
-	env := ssh.Marshal(struct{ Name, Value string }{"LC_ALL", "C.UTF-8"})
+	name, value, _ := strings.Cut(locale, "=")
+	env := ssh.Marshal(struct{ Name, Value string }{name, value})
 	if _, err := ss.SendRequest("env", false, env); err != nil {
 		return lost(errNotSent)
 	}

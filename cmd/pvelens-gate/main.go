@@ -47,7 +47,9 @@ const (
 // environment is all that a command sees of one; what enters a guest sees only the
 // first. HOME is nobody's, so that no configuration file of a user redirects docker
 // or podman.
-var environment = []string{allowlist.GuestPath, "LC_ALL=C.UTF-8", "HOME=/"}
+func environment(f allowlist.Form) []string {
+	return []string{allowlist.GuestPath, f.Locale(), "HOME=/"}
+}
 
 var (
 	syslog  = "/dev/log"
@@ -78,7 +80,7 @@ func gate(words []string, line string) int {
 	}
 	if os.Geteuid() != 0 && needsRoot(c.Form()) {
 		argv := append([]string{sudo, "-n", allowlist.GatePath}, c.Argv()...)
-		err := syscall.Exec(sudo, argv, environment) // the gate that it starts does the rest
+		err := syscall.Exec(sudo, argv, environment(c.Form())) // the gate that it starts does the rest
 		return fail(exitNoStart, "command %s needs root: %s: %v", c.ID(), sudo, err)
 	}
 	if !seen(c, h) {

@@ -27,14 +27,14 @@ func supervise(c allowlist.Command, h host) int {
 	stop := make(chan int, 4) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
 	argv := append(form.MemoryLimit(), c.Argv()...)
-	env := environment
+	env := environment(form)
 	limit := form.Timeout()
 	if inner := c.InVM(h.vmid); inner != nil {
 		argv = inner
-		env = allowlist.VMEnvironment()
+		env = form.VMEnvironment()
 		limit = form.TimeoutInVM()
 	} else if form.EntersGuest() {
-		env = environment[:1]
+		env = env[:1]
 	}
 	limit = timeFactor().Of(limit)
 	defer os.Setenv("PATH", os.Getenv("PATH"))

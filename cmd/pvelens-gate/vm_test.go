@@ -210,7 +210,7 @@ func TestVMCommandsAsTheyAreSent(t *testing.T) {
 	for _, f := range allowlist.Forms() {
 		if inner := testbed.SampleCommand(f).InVM(sampleVM); inner != nil {
 			standIn(t, "/usr/local/sbin/"+inner[0], reporter)
-			want := result{"0\n" + strings.Join(append(allowlist.VMEnvironment(), inner...), "\x00") + "\x00", "warning", 124}
+			want := result{"0\n" + strings.Join(append(f.VMEnvironment(), inner...), "\x00") + "\x00", "warning", 124}
 			expect(f.ID, want.String(), func(r result) bool { return r == want })
 		}
 	}

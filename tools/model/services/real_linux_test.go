@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"pvelens/allowlist"
@@ -94,6 +95,35 @@ func TestRealProcKeepsItsSecrets(t *testing.T) {
 		out, _ := testbed.Command(t, id, words).Output()
 		if !bytes.Contains(out, []byte("/proc/"+strconv.Itoa(child.Process.Pid)+"/stat:")) || bytes.Contains(out, []byte("PLANTED")) {
 			t.Errorf("%s misses the process or sends its secret:\n%s", id, out)
+		}
+	}
+}
+
+// The kernel keeps 15 bytes of a name, which here ends within a letter.
+func TestRealProcShowsAProcessWhoseNameIsCutInALetter(t *testing.T) {
+	if !testbed.Isolated(t) {
+		return
+	}
+	program := filepath.Join(t.TempDir(), "медиасервер")
+	if err := os.Symlink("/bin/sh", program); err != nil {
+		t.Fatal(err)
+	}
+	child := exec.Command(program, "-c", "read line")
+	input, err := child.StdinPipe()
+	if err != nil || child.Start() != nil {
+		t.Fatal("cannot start a shell: ", err)
+	}
+	defer child.Wait()
+	defer input.Close()
+
+	for id, values := range map[string][]string{"processes": nil, "host-processes": nil, "qemu-processes": {"100"}} {
+		words := allowlist.ByID(id).Words(values...)
+		search := testbed.Command(t, id, words[slices.Index(words, "--")+1:])
+		search.Env = append(search.Environ(), allowlist.ByID(id).Locale())
+		out, _ := search.Output() // processes that end give exit status 2
+		snapshot, _, err := procfs.Parse(out)
+		if p := snapshot.Processes[procfs.PID(child.Process.Pid)]; err != nil || p == nil || !strings.HasPrefix(p.Name, "медиасе") {
+			t.Errorf("%s shows it as %+v: %v", id, p, err)
 		}
 	}
 }

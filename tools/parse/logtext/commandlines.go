@@ -52,6 +52,7 @@ var ownSSHComplaints = []string{
 var ownSudoRecords = []string{
 	"pvelens : PWD=/ ; USER=root ; COMMAND=/usr/local/libexec/pvelens-gate ",
 	":/snap/bin LC_ALL=C.UTF-8 /usr/bin/timeout -k 2 ",
+	":/snap/bin LC_ALL=C /usr/bin/timeout -k 2 ",
 	" : (command continued) ", // of any user: the first part of another command keeps its severity
 }
 

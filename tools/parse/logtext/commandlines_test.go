@@ -15,6 +15,10 @@ func TestRecordedCommandsAreNotErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	inVM := c.WireToVM(110, allowlist.AsIs, 1)
+	search, err := allowlist.Check(allowlist.VM, allowlist.ByID("qemu-services").Words("110")...)
+	if err != nil {
+		t.Fatal(err)
+	}
 	messages := []struct {
 		program  string
 		priority priority
@@ -33,6 +37,7 @@ func TestRecordedCommandsAreNotErrors(t *testing.T) {
 		{"sudo", 1, "   guest : user NOT in sudoers ; PWD=/ ; USER=root ; COMMAND=/usr/bin/id", Warning},
 		{"sudo", 3, "pam_unix(sudo:auth): conversation failed", Error},
 		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=" + inVM, Debug},
+		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=" + search.WireToVM(110, allowlist.AsIs, 1), Debug},
 		{"sudo", 5, "    anna : (command continued) No space left on device", Debug},
 		{"sudo", 1, "    anna : a password is required ; PWD=/home/anna ; USER=root ; COMMAND=" + inVM, Warning},
 		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=/usr/bin/env -i reboot", Info},
