@@ -59,7 +59,8 @@ func TestHostCommandsAsTheyAreSent(t *testing.T) {
 			testbed.SetUp(t, `
 				if [ "$1" = docker ]; then rm -f /usr/bin/pvesh; else touch /usr/bin/pvesh; fi
 				echo "pve-storage-9.0/pve1/local:$(date +%s):9:1" >/etc/pve/.rrd`, string(f.Role))
-			c := testbed.SampleCommand(f)
+			c, host := testbed.SampleCommand(f), host
+			host.env = []string{allowlist.GuestPath, f.Locale(), "HOME=/"}
 			want := outcomeOf(host.run(c.Argv()))
 			for _, route := range routes {
 				a := host.run(route.Argv(c))
