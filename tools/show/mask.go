@@ -49,9 +49,13 @@ var secrets = []struct {
 	{regexp.MustCompile(`((?:^|\s)-[uU] *[^\s:%]+[:%]|sshpass +-p *)[^\s"']+`), "${1}" + masked},
 	// webhooks and repositories with a token in the path
 	{regexp.MustCompile(`(?i)(://(?:hooks\.slack\.com/services|discord(?:app)?\.com/api/webhooks|api\.telegram\.org/bot|hc-ping\.com|[^/\s]*/(?:webhook|hooks?|token|key|dl|basic)s?)/?)[^\s"'<>]{8,}`), "${1}" + masked},
-	// keys that say themselves what they are
-	{regexp.MustCompile(`\b(?:gh[opsur]_[A-Za-z0-9]{16,}|github_pat_\w{16,}|glpat-[\w-]{16,}|xox[abprs]-[\w-]{10,}|AKIA[A-Z0-9]{12,}|sk-[\w-]{16,}|sk_(?:live|test)_\w{10,}|tskey-[\w-]{10,}|dckr_pat_[\w-]{10,}|hv[sb]\.[\w-]{16,}|(?:hf|npm)_\w{16,}|AIza[\w-]{16,}|AGE-SECRET-KEY-\w{10,}|SG\.[\w-]{8,}\.[\w-]{8,}|eyJ[\w-]{8,}\.[\w-]{8,}(?:\.[\w-]*)?)`), masked},
+	{ownKeys, masked},
 }
+
+// ownKeys say themselves what they are. Every other shape needs one of the separators.
+var ownKeys = regexp.MustCompile(`\b(?:gh[opsur]_[A-Za-z0-9]{16,}|github_pat_\w{16,}|glpat-[\w-]{16,}|xox[abprs]-[\w-]{10,}|AKIA[A-Z0-9]{12,}|sk-[\w-]{16,}|sk_(?:live|test)_\w{10,}|tskey-[\w-]{10,}|dckr_pat_[\w-]{10,}|hv[sb]\.[\w-]{16,}|(?:hf|npm)_\w{16,}|AIza[\w-]{16,}|AGE-SECRET-KEY-\w{10,}|SG\.[\w-]{8,}\.[\w-]{8,}|eyJ[\w-]{8,}\.[\w-]{8,}(?:\.[\w-]*)?)`)
+
+const separators = "=:/% \t\n\f\r"
 
 const masked = "[hidden]"
 
@@ -115,6 +119,9 @@ func visible(s string) string {
 func mask(s string) string {
 	if !hinted(s) {
 		return s
+	}
+	if !strings.ContainsAny(s, separators) { // as in the tag community-script
+		return ownKeys.ReplaceAllString(s, masked)
 	}
 	s = slashedLogins.ReplaceAllStringFunc(s, slashedLogin)
 	s = logins.ReplaceAllStringFunc(s, login)
