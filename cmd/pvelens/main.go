@@ -22,6 +22,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/allowlist"
 	_ "pvelens/cmd/pvelens/heap" // tunes the garbage collector
 	"pvelens/tools/desktop"
 	"pvelens/tools/model/column"
@@ -34,6 +35,7 @@ import (
 
 func main() {
 	desktop.Current = desktop.System(runtime.GOOS)
+	go allowlist.Hash() // the audit log begins with it, and it takes as long as reading the arguments and the profile
 	os.Exit(untilSignal(func(ctx context.Context) int {
 		return run(ctx, os.Args[1:], stdio{in: os.Stdin, out: os.Stdout, err: os.Stderr}, os.Getenv)
 	}))
