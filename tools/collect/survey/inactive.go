@@ -24,6 +24,11 @@ const enabledButInactive services.State = "inactive"
 // WithInactive returns a copy of the hosts with the units added that should run and do not, as far as a node
 // can tell without entering its guests.
 func WithInactive(s *session.Session, inv *inventory.Inventory, hosts []services.Host) []services.Host {
+	return WithInactiveOf(s, inv, hosts, services.Node, services.LXC, services.VM)
+}
+
+// WithInactiveOf is [WithInactive] for only some kinds of host.
+func WithInactiveOf(s *session.Session, inv *inventory.Inventory, hosts []services.Host, kinds ...services.HostKind) []services.Host {
 	if inv == nil {
 		return slices.Clone(hosts)
 	}
@@ -35,7 +40,7 @@ func WithInactive(s *session.Session, inv *inventory.Inventory, hosts []services
 		}
 	}
 	return concurrent.Each(hosts, func(h services.Host) services.Host {
-		if h.Kind != services.Node && h.Kind != services.LXC && h.Kind != services.VM || !h.Has(services.ProcessesPart) {
+		if !slices.Contains(kinds, h.Kind) || !h.Has(services.ProcessesPart) {
 			return h
 		}
 		e, err := clusters[h.Cluster].At(h.Node)

@@ -63,7 +63,7 @@ var ListAppsTool = toolkit.Define("list_apps", "List applications",
 
 func listApps(s *session.Session, name string, view *column.View, page toolkit.Paged) (*appList, error) {
 	s.Whole = true
-	collect.ExpectAllGuests(s, "processes", "node-units")
+	collect.ExpectAllGuests(s, "processes")
 	inv, err := collect.ReadInventoryIfAny(s, scan.Needs)
 	if err != nil && len(s.Dockers) == 0 {
 		return nil, err
@@ -85,7 +85,7 @@ func listApps(s *session.Session, name string, view *column.View, page toolkit.P
 			hosts = survey.AllFor(s.ForCheck(), inv, docker.Answers(places), survey.WithUnlistedPorts(s))
 			endpoints.MissStoppedDockers(s, inv, hosts)
 			survey.Reach(s.ForCheck(), inv, hosts)
-			hosts = scannedHosts(s, &scan.Result{Inv: inv, Hosts: hosts})
+			hosts = withInactiveAndSites(s, &scan.Result{Inv: inv, Hosts: hosts}, services.LXC, services.VM)
 			from := overview.AppSources{Inv: inv, Hosts: hosts, Backups: backups, ImageVersion: versions}
 			all, findings = overview.Apps(s.ForCheck(), toolkit.JudgeOf(s), from)
 		},

@@ -43,8 +43,13 @@ var OverviewTool = toolkit.Define("overview", "Show the whole homelab, and what 
 
 // scannedHosts is [endpoints.WithServiceDetails] without the commands that a scan does not send.
 func scannedHosts(s *session.Session, result *scan.Result) []services.Host {
+	return withInactiveAndSites(s, result, services.Node, services.LXC, services.VM)
+}
+
+// withInactiveAndSites is [scannedHosts] with the inactive units of only some kinds of host.
+func withInactiveAndSites(s *session.Session, result *scan.Result, kinds ...services.HostKind) []services.Host {
 	quiet := s.ForCheck().Isolated() // the checks have reported what cannot be read
-	hosts := survey.WithInactive(quiet, result.Inv, result.Hosts)
+	hosts := survey.WithInactiveOf(quiet, result.Inv, result.Hosts, kinds...)
 	for i, h := range result.Hosts {
 		if record, ok := baseline.Load(quiet).For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)
