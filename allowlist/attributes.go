@@ -156,6 +156,7 @@ var (
 	// No path of the command is on an automount (autofs).
 	noNodeAutomount      = look{ids: argv{"mounts"}, shows: "files"}
 	noContainerAutomount = look{ids: argv{"lxc-automounts"}, shows: "files"}
+	noAutomountInBatch   = look{ids: argv{"lxc-mount-tables"}, shows: "files"}
 	noVMAutomount        = look{ids: vmSearches, shows: "files"}
 	noHostAutomount      = look{ids: argv{"host-services", "host-sockets", "mounts"}, shows: "files"}
 

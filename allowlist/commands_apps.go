@@ -5,7 +5,7 @@ var appCommands = []Form{
 	{
 		// grep follows no symlink, and enters only directories named root, opt, usr and bin.
 		ID:  "lxc-script-versions",
-		Why: "Versions that the community scripts have noted in a container",
+		Why: "Versions that the community scripts have noted in containers",
 		Reveals: "Name and content of each dotfile and NAME_version.txt in /, /root, /opt, /usr and " +
 			"/usr/bin that holds only a version; the script that a file named update runs",
 		Argv: argv{
@@ -17,12 +17,12 @@ var appCommands = []Form{
 			"--exclude-dir=?*usr", "--exclude-dir=*[!i]n", "--exclude-dir=*[!b]in",
 			"--exclude-dir=?*bin", "--exclude-dir=[trn]", "--exclude-dir=[op]t",
 			"--exclude-dir=oot", "--exclude-dir=sr", "--exclude-dir=in",
-			scriptVersionPattern, "/proc/{pid}/root/", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+			scriptVersionPattern, "/proc/{init}/root/",
 		},
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 13,
 		Limit: 10, Cap: mib, exits: files,
-		after: noContainerAutomount, below: argv{"/root", "/opt", "/usr/bin"},
+		after: noAutomountInBatch, below: argv{"/root", "/opt", "/usr/bin"},
 		output: filteredFiles,
 	},
 	{

@@ -22,7 +22,7 @@ var root = "/" // where the files lie that are looked at
 // look that the table wants before it, made here from files alone. A node cannot
 // look into a VM.
 func seen(c allowlist.Command, h host) bool {
-	_, what := c.Form().After()
+	looks, what := c.Form().After()
 	values := c.Values()
 	vmid := strings.Join(values["vmid"], "")
 	if h.vmid != 0 {
@@ -43,6 +43,8 @@ func seen(c allowlist.Command, h host) bool {
 		return runs("conmon", vmid, "") // one conmon watches each container
 	case what == "podman":
 		return runs("conmon", "", strconv.Itoa(os.Geteuid()))
+	case slices.Contains(looks, "lxc-mount-tables"):
+		return !slices.ContainsFunc(values["init"], func(pid string) bool { return !mountsNothing(c, pid, "/proc/"+pid+"/root") })
 	case what == "files":
 		pid, at := "self", "" // whose mounts are in the way, and where its root lies
 		if vmid != "" {
@@ -53,11 +55,7 @@ func seen(c allowlist.Command, h host) bool {
 			pid = values["pid"][0]
 			at = "/proc/" + pid + "/root"
 		}
-		mounts := strings.Split(read("proc/"+pid+"/mounts"), "\n")
-		return len(mounts) > 1 && !slices.ContainsFunc(mounts, func(line string) bool {
-			f := strings.Fields(line)
-			return len(f) > 2 && f[2] == "autofs" && !strings.HasPrefix(f[1], "/proc/") && c.Reads(at+f[1])
-		})
+		return mountsNothing(c, pid, at)
 	case what == "storage":
 		return active(h.name + "/" + values["storage"][0])
 	case what == "lvm": // for LVM, pvestatd reads the labels of disks every ten seconds
@@ -70,6 +68,15 @@ func seen(c allowlist.Command, h host) bool {
 		})
 	}
 	return true
+}
+
+// mountsNothing reports whether a command reads none of the automounts of a process whose root lies at a path.
+func mountsNothing(c allowlist.Command, pid, at string) bool {
+	mounts := strings.Split(read("proc/"+pid+"/mounts"), "\n")
+	return len(mounts) > 1 && !slices.ContainsFunc(mounts, func(line string) bool {
+		f := strings.Fields(line)
+		return len(f) > 2 && f[2] == "autofs" && !strings.HasPrefix(f[1], "/proc/") && c.Reads(at+f[1])
+	})
 }
 
 // dockerService runs the daemon behind Docker's own socket; tools/parse knows the same.

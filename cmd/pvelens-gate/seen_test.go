@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -193,6 +194,26 @@ func TestAContainersMountsAreLookedAtThroughTheGate(t *testing.T) {
 		}
 		if seen(c, pve1) != tc.want {
 			t.Errorf("%s, %.200q: asked %v", tc.form, tc.mounts, !tc.want)
+		}
+	}
+}
+
+func TestEveryContainerOfABatchIsLookedAtThroughTheGate(t *testing.T) {
+	defer func() { root = "/" }()
+	root = t.TempDir() + "/"
+	const plain = "/dev/sda1 / ext4 rw 0 0\n"
+	for pid, mounts := range map[string]string{"300": plain, "301": plain, "302": plain + "systemd-1 /opt autofs rw 0 0\n"} {
+		if err := errors.Join(os.MkdirAll(root+"proc/"+pid, 0o700), os.WriteFile(root+"proc/"+pid+"/mounts", []byte(mounts), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for pids, want := range map[string]bool{"300 301": true, "300 302": false, "302 300": false, "300 303": false} {
+		c, err := allowlist.Check(allowlist.PVE, allowlist.ByID("lxc-script-versions").Words(strings.Fields(pids)...)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if seen(c, pve1) != want {
+			t.Errorf("%s: read %v", pids, !want)
 		}
 	}
 }

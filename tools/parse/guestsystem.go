@@ -84,6 +84,20 @@ func ReadGuestSystems(out []byte) (GuestSystems, []Note, error) {
 	return all, notes, err
 }
 
+// Automounts returns what [OnDemand] does, or nil if the mount table was not read.
+func (g GuestSystem) Automounts() []string {
+	if !slices.ContainsFunc(g.Mounts, func(m SystemMount) bool { return m.Target == "/" }) {
+		return nil
+	}
+	found := []string{}
+	for _, m := range g.Mounts {
+		if m.Type == "autofs" && !strings.HasPrefix(m.Target, "/proc/") {
+			found = append(found, m.Target)
+		}
+	}
+	return found
+}
+
 // guestFiles holds the matched lines of one guest's files, by path.
 type guestFiles map[string][]matchedLine
 

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -29,6 +30,9 @@ func (p precondition) check(ctx context.Context) error {
 	looks, shows := p.c.Form().After()
 	values := p.c.Values()
 	places := slices.Concat(values["vmid"], values["storage"], values["pool"])
+	if slices.Contains(looks, mountTables) {
+		places = values["init"]
+	}
 	if places == nil {
 		places = []string{""}
 	}
@@ -36,7 +40,7 @@ func (p precondition) check(ctx context.Context) error {
 	case "":
 		return nil
 	case "files":
-		return p.checkAutomounts(ctx, looks, places[0])
+		return cmp.Or(show.Each(places, func(place string) error { return p.checkAutomounts(ctx, looks, place) })...)
 	case "docker", "podman", rootlessDocker:
 		return p.checkRuntime(looks, shows, places[0])
 	}

@@ -14,6 +14,9 @@ import (
 // This file keeps what looks have shown. The session reads their replies itself, so no collector can claim
 // that a container runtime runs, or that nothing is mounted on demand.
 
+// mountTables is the look that knows containers by their init processes, and not by their VMIDs.
+const mountTables = "lxc-mount-tables"
+
 // sights are those of one call.
 type sights struct {
 	mu      sync.Mutex
@@ -45,8 +48,18 @@ func (s *Session) noteLook(e *Entry, id string, values []string, out []byte) {
 			return all()[number]
 		})
 		return
+	case mountTables:
+		all := sync.OnceValue(func() parse.GuestSystems {
+			systems, _, _ := parse.ReadGuestSystems(out)
+			return systems
+		})
+		s.root().sights.add(key, func(pid string) parse.Runtimes { return containerAutomounts(pid, all().ByInit[pid].Automounts()) })
+		return
 	case "lxc-automounts":
-		key.vmid, read = values[1], func() parse.Runtimes { return containerAutomounts(values[0], out) }
+		key.vmid, read = values[1], func() parse.Runtimes {
+			found, _, _ := parse.OnDemand(out)
+			return containerAutomounts(values[0], found)
+		}
 	case "host-services":
 		isRoot := e.Host.Load().Target.User == "root"
 		read = func() parse.Runtimes {
@@ -65,9 +78,9 @@ func (s *Session) noteLook(e *Entry, id string, values []string, out []byte) {
 }
 
 // containerAutomounts has each path twice: as the node sees it, and for a command that enters the container.
-func containerAutomounts(pid string, out []byte) parse.Runtimes {
-	found, _, err := parse.OnDemand(out)
-	if err != nil {
+// found is nil if its mounts were not seen.
+func containerAutomounts(pid string, found []string) parse.Runtimes {
+	if found == nil {
 		return parse.Runtimes{}
 	}
 	onNode := show.Each(found, func(dir string) string { return "/proc/" + pid + "/root" + dir })
@@ -120,7 +133,7 @@ func (all *sights) add(key lookKey, reply lookReply) {
 // shownBy returns what each reply to a look has shown of a guest, or with "" of the host.
 func (all *sights) shownBy(e *Entry, look, vmid string) []parse.Runtimes {
 	key := lookKey{e, look, vmid}
-	if look == "lxc-services" { // which shows all containers of a node
+	if look == "lxc-services" || look == mountTables { // which show many containers of a node
 		key.vmid = ""
 	}
 	all.mu.Lock()

@@ -11,7 +11,6 @@ import (
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/machines"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/appfiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -143,16 +142,4 @@ func ReadRuntimes(s *session.Session, p machines.Machine) (parse.Runtimes, error
 		err = s.Omitted(p.Entry, "lxc-services", p.Guest.VMID)
 	}
 	return all[p.Guest.VMID], err
-}
-
-// ReadInstallation returns what the community scripts have left in a running container, read from its node.
-func ReadInstallation(s *session.Session, p machines.Machine) (appfiles.Installation, error) {
-	pid, _, err := FindInits(s, p.Entry, p.Guest.VMID)
-	if err == nil {
-		err = LookInto(s, p)
-	}
-	if err != nil {
-		return appfiles.Installation{}, err
-	}
-	return session.Hear(s, p.Entry, "lxc-script-versions", appfiles.ParseInstallation, pid, p.Vmid())
 }

@@ -29,7 +29,7 @@ func runOnTree(t *testing.T, id string, values []string, files map[string]string
 			t.Fatal(err)
 		}
 	}
-	words := slices.DeleteFunc(allowlist.ByID(id).Words(values...), func(word string) bool { return strings.HasPrefix(word, "/sys/fs/cgroup/") })
+	words := allowlist.ByID(id).Words(values...)
 	for i, word := range words {
 		if strings.HasPrefix(word, "/proc/") {
 			words[i] = dir + word
@@ -62,11 +62,12 @@ func TestOnlyWholeVersionsLeaveAGuest(t *testing.T) {
 		"root/.bash_history": "ls\n" + oldUpdate, "secret/.target": "3.14\n",
 	}
 	maps.Copy(files, secrets)
-	out := runOnTree(t, "lxc-script-versions", []string{"7", "100"}, files, "root/.link", "secret/.target", "root/opt", "secret")
+	out := runOnTree(t, "lxc-script-versions", []string{"7"}, files, "root/.link", "secret/.target", "root/opt", "secret")
 	if records := strings.Count(string(out), "\x00"); records != 7 {
 		t.Errorf("%d records left the guest, want 7: %q", records, out)
 	}
-	got, _, _ := ParseInstallation(out)
+	all, _, _ := ParseInstallations(out)
+	got := all["7"]
 	want := map[string]string{"uptime-kuma": "2.1.3", "sonarr": "4.0.15.2941", "tool": "1.2.0-rc1", "gitea": "1.25.1", "old": "0.9"}
 	if got.Script != "uptimekuma" || !maps.Equal(got.Versions, want) {
 		t.Errorf("got %+v", got)
@@ -76,8 +77,8 @@ func TestOnlyWholeVersionsLeaveAGuest(t *testing.T) {
 func TestTheGeneratedUpdateCommandNamesItsScript(t *testing.T) {
 	const update = "#!/usr/bin/env bash\n# Community-Scripts update entrypoint (generated).\n# More.\n" +
 		"export SCRIPT_SLUG=\"gitea\"\nexport UPDATE_SCRIPT_NAME=\"alpine-gitea\"\nexport URL=\"https://user:secret@example.org\"\n"
-	out := runOnTree(t, "lxc-script-versions", []string{"7", "100"}, map[string]string{"usr/bin/update": update})
-	if got, _, _ := ParseInstallation(out); got.Script != "alpine-gitea" || strings.Contains(string(out), "secret") {
+	out := runOnTree(t, "lxc-script-versions", []string{"7"}, map[string]string{"usr/bin/update": update})
+	if got, _, _ := ParseInstallations(out); got["7"].Script != "alpine-gitea" || strings.Contains(string(out), "secret") {
 		t.Errorf("got %q", out)
 	}
 }

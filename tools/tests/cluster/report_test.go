@@ -36,7 +36,7 @@ func TestReportCostsAnAudit(t *testing.T) {
 	}
 	// The most that a node is asked for the applications of its guests.
 	forApplications := map[string]int{
-		"lxc-automounts": 7, "lxc-script-versions": 7, "lxc-program-owner": 2, "lxc-package-versions": 2, "lxc-mountinfo": 3,
+		"lxc-script-versions": 1, "lxc-program-owner": 2, "lxc-package-versions": 2, "lxc-mountinfo": 3,
 		"lxc-docker-image-inspect": 2, "host-database-files": 3,
 		"qemu-docker-image-inspect": 1, "qemu-mount-devices": 1, "qemu-database-files": 1,
 	}

@@ -53,6 +53,14 @@ func TestGuestsWithoutDockerCostNoCommandOfTheirOwn(t *testing.T) {
 	}
 }
 
+func TestTheVersionsOfScriptsAreReadOnceForEachNode(t *testing.T) {
+	env := collecttest.Replay(t, scenarios.Cluster(t, "usual-homelab"), fixtures.Options{})
+	harness.Ask(t, env, "list_apps {}")
+	if sent := harness.CommandCounts(t, env); sent["lxc-script-versions"] != 1 || sent["lxc-mount-tables"] != 1 || sent["lxc-automounts"] > 1 {
+		t.Errorf("it sent %v", sent)
+	}
+}
+
 // For each guest's sockets, the kernel walks all connections of the node.
 func TestAListOfGuestsReadsNoSockets(t *testing.T) {
 	env := collecttest.Replay(t, scenarios.Cluster(t, "usual-homelab"), fixtures.Options{})

@@ -235,7 +235,7 @@ var unpromised = map[string]string{
 	"vmid-rules for find_free_address": "it shows no address, and no VMID is given without it",
 
 	"lxc-script-versions for find": "it adds a version to a guest that was found by its name",
-	"lxc-automounts for find":      "it only precedes lxc-script-versions",
+	"lxc-mount-tables for find":    "it only precedes lxc-script-versions",
 
 	"stamps":                          "when packages were installed last only softens a warning about versions that differ",
 	"quorum for guest_health_summary": "without a QDevice, the votes follow from corosync.conf and .members",
