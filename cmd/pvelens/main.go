@@ -23,7 +23,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/allowlist"
-	_ "pvelens/cmd/pvelens/heap" // tunes the garbage collector
 	"pvelens/tools/desktop"
 	"pvelens/tools/model/column"
 	"pvelens/tools/notify"

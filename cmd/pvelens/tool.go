@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/cmd/pvelens/heap"
 	"pvelens/tools"
 	"pvelens/tools/judge"
 	"pvelens/tools/session"
@@ -146,6 +147,7 @@ func (a *app) onlyProfile() json.RawMessage {
 }
 
 func (a *app) call(ctx context.Context, t toolkit.Tool, words any, format string) error {
+	heap.ExpectOneAnswer()
 	env, err := a.env()
 	if err != nil {
 		return err

@@ -27,7 +27,13 @@ func TestOnlyTheFirstCollectionIsLate(t *testing.T) {
 	if got := percent(); got != 800 {
 		t.Fatalf("the program starts with GOGC=%d", got)
 	}
+	if ExpectOneAnswer(); percent() != 2000 {
+		t.Fatalf("a command runs with GOGC=%d", percent())
+	}
 	for percent() != 35 { // cleanups run in the background
 		runtime.GC()
+	}
+	if ExpectOneAnswer(); percent() != 35 {
+		t.Errorf("a repeated command runs with GOGC=%d", percent())
 	}
 }
