@@ -63,7 +63,11 @@ var journalGrep = func() map[string]string {
 		for _, s := range list {
 			patterns = append(patterns, unnamed.Replace(s.Pattern))
 		}
-		options[id] = "--grep=^(" + strings.Join(patterns, "|") + ")"
+		start := "--grep=^("
+		if id == "journal-events" {
+			start = "--grep=(?n)^(" // no group captures, or PCRE would copy them all for each branch
+		}
+		options[id] = start + strings.Join(patterns, "|") + ")"
 	}
 	return options
 }()
