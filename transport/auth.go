@@ -241,6 +241,10 @@ func (c *credentials) failure(err error) *Error {
 			e.Hint = authoriseRootAdvice() + ", or check PermitRootLogin and AllowUsers. If this login used to work, " +
 				"run systemctl status pve-cluster on the console: root's authorized_keys is stored in /etc/pve"
 		}
+		if t := c.node.target; t.HasProfileKey && slices.Contains(c.missing, tilde(t.IdentityFiles[0], c.home)) {
+			e.Message += "; identity_file names no file: " + t.IdentityFiles[0]
+			e.Hint = "correct identity_file in the profile"
+		}
 	default:
 		e.Code, e.Message, e.Hint = Unreachable, "the server dropped the connection during the login", "check sshd's log on the host: "+said(err.Error())
 	}

@@ -336,6 +336,10 @@ var authCases = []struct {
 	{name: "key file that is not there", set: func(w *wallet) {
 		w.tgt.IdentityFiles = []string{filepath.Join(w.home, "gone")}
 	}, text: "; no such file: ~/gone", hint: "IdentityFile"},
+	{name: "profile's key that is not there", set: func(w *wallet) {
+		w.put("id", string(newEd25519().pem))
+		w.tgt.IdentityFiles, w.tgt.HasProfileKey = []string{filepath.Join(w.home, "gone"), filepath.Join(w.home, "id")}, true
+	}, text: "; identity_file names no file: ", hint: "correct identity_file"},
 	{name: "own list of weak algorithms", set: func(w *wallet) { w.tgt.Ciphers = []string{"3des-cbc"} }, text: "Ciphers: none of the algorithms", hint: "ssh_config"},
 	{name: "banner", config: "Banner $DIR/ca.pub", set: func(w *wallet) {}, text: `; server message: "ssh-ed25519`},
 }
