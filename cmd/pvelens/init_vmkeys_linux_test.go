@@ -255,3 +255,17 @@ func TestInitSaysHowToAuthoriseAKeyInAVM(t *testing.T) {
 		n.wantVMs("110 root@" + addressOf110 + " none " + l.fingerprint("host"))
 	}
 }
+
+func TestInitProposesTheKeyOfTheNodesForAVM(t *testing.T) {
+	l := newVMLab(t)
+	l.put("authorized", l.get("other.pub"))
+	config := "Host pve*\n IdentityFile " + l.path("other")
+	entry := "110=root@" + addressOf110 + ",host_key=" + l.fingerprint("host") + ",identity_file=" + l.path("other")
+	if screen := newNewcomer(t, l, "become = 'gate'", config).converse("init --assistant", "y", "root"); strings.Contains(screen, entry) {
+		t.Errorf("it proposes the key of a gate:\n%s", screen)
+	}
+	n := newNewcomer(t, l, "", config)
+	assertContainsAll(t, n.converse("init --assistant", "y", "root"), entry)
+	n.pipe("", "init", "--vm", entry)
+	n.wantVMs("110 root@" + addressOf110 + " none " + l.path("other") + " " + l.fingerprint("host"))
+}

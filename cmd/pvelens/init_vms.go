@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/allowlist"
@@ -76,13 +77,31 @@ func (m *monitorSetup) explainFailedVM(ctx context.Context, backend *session.Bac
 		m.tell("Fix: " + show.CleanError(bad.Hint))
 	}
 	if host, err := backend.VMHost(ctx, vm); err == nil && bad.Code == show.AuthFailed {
+		entry := vm.Key() + "=" + vm.Destination + show.If(vm.HostKey != "", ",host_key="+vm.HostKey)
+		if key := m.untriedNodeKey(ctx, backend, host); key != "" {
+			m.tell("If the VM accepts the key of your nodes, run:", m.again("--vm "+shellWord(entry+",identity_file="+key)))
+		}
 		if copyKey := transport.CopyKeyCommand(host, m.gateKey(vm, host)); copyKey != "" {
-			entry := vm.Key() + "=" + vm.Destination + show.If(vm.HostKey != "", ",host_key="+vm.HostKey)
 			m.tell("To authorise your key in the VM and try again, run:", copyKey, m.again("--vm "+shellWord(entry)))
 		}
 	}
 	flag := show.If(vm.HostKey == "", "--vm "+shellWord(vm.Key())+"=USER@HOST") // which does not ask the VM for its key
 	m.warn("VM " + vm.Key() + " was not added. To try again, run: " + m.again(flag))
+}
+
+// untriedNodeKey returns a key file that ssh_config has for the first node and not for a VM, or "". A gate's key is
+// never proposed, since it should open no shell.
+func (m *monitorSetup) untriedNodeKey(ctx context.Context, backend *session.Backend, vm *transport.Host) string {
+	node, err := backend.Host(ctx, m.current.Nodes[0], allowlist.PVE)
+	if err != nil || node.Become == allowlist.ViaGate {
+		return ""
+	}
+	for _, file := range node.Target.IdentityFiles {
+		if pathExists(file) && !slices.Contains(vm.Target.IdentityFiles, file) {
+			return file
+		}
+	}
+	return ""
 }
 
 // gateKey returns the file of the key that the nodes' gates restrict, or "". It should open no shell anywhere.
