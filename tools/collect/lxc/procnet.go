@@ -30,13 +30,19 @@ func ReadNetworks(s *session.Session, e *session.Entry) (map[int]parse.NetworkNa
 	// Until a namespace gets its first IPv4 address, its route file is empty, like that of a
 	// container that has stopped. Only the socket tables, which always have a heading, tell them apart.
 	containers, _ := session.Hear(s, e, "lxc-services", parse.LXCServices)
-	for _, vmid := range initProcesses(containers) {
-		if _, read := networks[vmid]; read || ErrorFor(vmid, err) != nil {
-			continue
+	var unread []int
+	for vmid, container := range containers {
+		if _, read := networks[vmid]; !read && container.First != "" && ErrorFor(vmid, err) == nil {
+			unread = append(unread, vmid)
 		}
-		sockets, _ := ReadListeners(s, e)
+	}
+	if unread == nil {
+		return networks, err
+	}
+	sockets, _ := ReadListeners(s, e)
+	networks = maps.Clone(networks) // the session shares it
+	for _, vmid := range unread {
 		if _, running := sockets[vmid]; running {
-			networks = maps.Clone(networks) // the session shares it
 			networks[vmid] = parse.NetworkNamespace{Addresses: []netip.Addr{}}
 		}
 	}
