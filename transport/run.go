@@ -1,9 +1,11 @@
 package transport
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -256,15 +258,15 @@ type limited struct {
 	full chan struct{} // nil when the rest does not matter
 
 	mu  sync.Mutex
-	buf []byte
+	buf bytes.Buffer // which doubles, where append would copy a large output many times
 	cut bool
 }
 
 func (w *limited) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	keep := min(len(b), w.most-len(w.buf))
-	w.buf = append(w.buf, b[:keep]...)
+	keep := min(len(b), w.most-w.buf.Len())
+	w.buf.Write(b[:keep])
 	if keep < len(b) && !w.cut {
 		w.cut = true
 		if w.full != nil {
@@ -292,5 +294,5 @@ func (w *limited) truncates() bool { return w.full != nil && w.over() }
 func (w *limited) bytes() []byte {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.buf[:len(w.buf):len(w.buf)]
+	return slices.Clip(w.buf.Bytes())
 }
