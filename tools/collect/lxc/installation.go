@@ -5,7 +5,6 @@ import (
 
 	"pvelens/tools/collect/batches"
 	"pvelens/tools/collect/machines"
-	"pvelens/tools/parse"
 	"pvelens/tools/parse/appfiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -18,7 +17,7 @@ func ReadInstallation(s *session.Session, p machines.Machine) (appfiles.Installa
 	if err != nil {
 		return appfiles.Installation{}, err
 	}
-	systems, err := batches.HearInBatch(s, p.Entry, "lxc-mount-tables", parse.ReadGuestSystems, batch, pid, p.Guest.VMID)
+	systems, _, err := readSystems(s, p.Entry, "lxc-mount-tables", p.Guest.VMID)
 	if err != nil {
 		return appfiles.Installation{}, err
 	}

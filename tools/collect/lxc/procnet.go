@@ -31,8 +31,8 @@ func ReadNetworks(s *session.Session, e *session.Entry) (map[int]parse.NetworkNa
 	// container that has stopped. Only the socket tables, which always have a heading, tell them apart.
 	containers, _ := session.Hear(s, e, "lxc-services", parse.LXCServices)
 	var unread []int
-	for vmid, container := range containers {
-		if _, read := networks[vmid]; !read && container.First != "" && ErrorFor(vmid, err) == nil {
+	for _, vmid := range initProcesses(containers) {
+		if _, read := networks[vmid]; !read && ErrorFor(vmid, err) == nil {
 			unread = append(unread, vmid)
 		}
 	}
