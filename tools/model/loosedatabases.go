@@ -25,7 +25,12 @@ type LooseDatabase struct {
 }
 
 // DatabaseSearch is what was found in a container's layer, and below the root of its machine.
-type DatabaseSearch struct{ InLayer, OnMachine []appfiles.File }
+// The zero value stands for a container that was not searched.
+type DatabaseSearch struct {
+	InLayer, OnMachine []appfiles.File
+	// Finished is false if the search did not run, or ended early.
+	Finished bool
+}
 
 // DatabaseStandIn marks the name of a database server in an anonymised recording. Random consonants follow it.
 const DatabaseStandIn = "database"
