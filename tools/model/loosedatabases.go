@@ -38,8 +38,8 @@ const DatabaseStandIn = "database"
 // serverDirectories are those that the images of database servers declare as volumes.
 var serverDirectories = []string{"/var/lib/postgresql/data", "/var/lib/postgresql", "/var/lib/mysql", "/data/db"}
 
-// LooseDatabases returns the databases that only this container has, one for each place. Without a search, it finds
-// only those of a database server that has no other place to write to.
+// LooseDatabases returns every database that only this container has: first those in its layer, then those of each
+// anonymous volume. Without a search, it finds only those of a database server that has no other place to write to.
 func LooseDatabases(c Container, found DatabaseSearch) (loose []LooseDatabase) {
 	if c.Told == nil || c.OneOff {
 		return nil
@@ -52,7 +52,8 @@ func LooseDatabases(c Container, found DatabaseSearch) (loose []LooseDatabase) {
 	isWritten := func(f appfiles.File) bool {
 		return c.Told.Created != nil && f.ModifiedAt.Unix() >= c.Told.Created.Unix()
 	}
-	if f := mainDatabase(show.Only(found.InLayer, func(f appfiles.File) bool { return isWritten(f) && !isMounted(f.Path) })); f != "" {
+	inLayer := show.Only(found.InLayer, func(f appfiles.File) bool { return isWritten(f) && !isMounted(f.Path) })
+	for _, f := range databaseFiles(inLayer) {
 		loose = append(loose, LooseDatabase{Path: databasePath(f), Directory: path.Dir(f)})
 	}
 	hasOtherPlace := slices.ContainsFunc(mounts, func(m parse.ContainerMount) bool {
@@ -66,9 +67,12 @@ func LooseDatabases(c Container, found DatabaseSearch) (loose []LooseDatabase) {
 				inside = append(inside, f)
 			}
 		}
-		if f := mainDatabase(inside); f != "" {
+		files := databaseFiles(inside)
+		for _, f := range files {
 			loose = append(loose, LooseDatabase{Path: databasePath(f), Directory: m.Destination, Volume: m.Name, Source: m.Source})
-		} else if !hasOtherPlace && slices.Contains(serverDirectories, m.Destination) && DatabaseImage.MatchString(c.Image) {
+		}
+		isServerVolume := slices.Contains(serverDirectories, m.Destination) && DatabaseImage.MatchString(c.Image)
+		if isServerVolume && !hasOtherPlace && len(files) == 0 {
 			loose = append(loose, LooseDatabase{Path: m.Destination, Directory: m.Destination, Volume: m.Name, Source: m.Source})
 		}
 	}
@@ -86,19 +90,36 @@ var (
 
 func isServerFile(file string) bool { return path.Ext(file) == "" }
 
-// mainDatabase returns a server's topmost file, or else the largest SQLite database, or "".
-func mainDatabase(files []appfiles.File) string {
-	files = show.Only(files, func(f appfiles.File) bool { return f.Bytes > 0 && !disposable.MatchString(f.Path) })
-	show.Sort(files, func(a, b appfiles.File) int {
-		if isServerFile(a.Path) && isServerFile(b.Path) {
-			return len(a.Path) - len(b.Path)
+// databaseFiles returns one file for each database: first those of servers, then SQLite's from the largest down.
+func databaseFiles(files []appfiles.File) []string {
+	var servers, singles []appfiles.File
+	for _, f := range files {
+		switch {
+		case f.Bytes == 0 || disposable.MatchString(f.Path):
+		case isServerFile(f.Path):
+			servers = append(servers, f)
+		default:
+			singles = append(singles, f)
 		}
-		return cmp.Or(BoolInt(isServerFile(b.Path))-BoolInt(isServerFile(a.Path)), cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Path, b.Path))
-	})
-	if len(files) == 0 {
-		return ""
 	}
-	return files[0].Path
+	slices.SortFunc(servers, func(a, b appfiles.File) int {
+		return cmp.Or(len(a.Path)-len(b.Path), cmp.Compare(a.Path, b.Path))
+	})
+	slices.SortFunc(singles, func(a, b appfiles.File) int {
+		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Path, b.Path))
+	})
+	var paths, directories []string
+	for _, f := range servers {
+		// PostgreSQL repeats PG_VERSION in the directory of each of its databases.
+		if !BelowAny(f.Path, directories) {
+			paths = append(paths, f.Path)
+			directories = append(directories, path.Dir(f.Path))
+		}
+	}
+	for _, f := range singles {
+		paths = append(paths, f.Path)
+	}
+	return paths
 }
 
 func databasePath(file string) string { return show.Either(isServerFile(file), path.Dir(file), file) }

@@ -11,8 +11,11 @@ import (
 
 func TestOnlyDatabasesThatWouldBeLostAreLoose(t *testing.T) {
 	created := time.Unix(1_800_000_000, 0)
-	written := func(path string) []appfiles.File {
-		return []appfiles.File{{Path: path, Bytes: 8192, ModifiedAt: created.Add(time.Minute)}}
+	written := func(paths ...string) (files []appfiles.File) {
+		for _, path := range paths {
+			files = append(files, appfiles.File{Path: path, Bytes: 8192, ModifiedAt: created.Add(time.Minute)})
+		}
+		return files
 	}
 	anonymous := func(at string) parse.ContainerMount {
 		return parse.ContainerMount{Type: "volume", Name: "ab", Anonymous: true, Source: "/var/lib/docker/volumes/ab/_data", Destination: at}
@@ -28,6 +31,14 @@ func TestOnlyDatabasesThatWouldBeLostAreLoose(t *testing.T) {
 		want        string
 	}{
 		{"in the layer", "linkding", nil, DatabaseSearch{InLayer: written("/data/db.sqlite3")}, "[{/data/db.sqlite3 /data  }]"},
+		{"two in the layer", "actual", nil, DatabaseSearch{InLayer: written("/data/user-files/a.sqlite", "/data/server-files/account.sqlite")},
+			"[{/data/server-files/account.sqlite /data/server-files  } {/data/user-files/a.sqlite /data/user-files  }]"},
+		{"two servers and a file", "all-in-one", nil,
+			DatabaseSearch{InLayer: written("/app/a.db", "/pg/base/1/PG_VERSION", "/pg/PG_VERSION", "/var/lib/mysql/ibdata1")},
+			"[{/pg /pg  } {/var/lib/mysql /var/lib/mysql  } {/app/a.db /app  }]"},
+		{"two in a volume", "app", mounts{anonymous("/data")},
+			DatabaseSearch{OnMachine: written("/var/lib/docker/volumes/ab/_data/a.db", "/var/lib/docker/volumes/ab/_data/b.db")},
+			"[{/data/a.db /data ab /var/lib/docker/volumes/ab/_data} {/data/b.db /data ab /var/lib/docker/volumes/ab/_data}]"},
 		{"shipped with the image", "app", nil, DatabaseSearch{InLayer: []appfiles.File{{Path: "/a.db", Bytes: 1, ModifiedAt: created.Add(-time.Hour)}}}, "[]"},
 		{"a cache", "app", nil, DatabaseSearch{InLayer: written("/app/imagecache.db")}, "[]"},
 		{"temporary", "app", nil, DatabaseSearch{InLayer: written("/app/tmp/a.db")}, "[]"},
