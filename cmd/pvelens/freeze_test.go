@@ -76,6 +76,9 @@ nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `",
 [profiles.` + rejectedProfile + `]
 nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `", ssh_user = "anna", identity_file = "/proc/self/cwd/id", become = "sudo" }
 
+[profiles.pinned]
+nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `", host_key = "SHA256:uNiVztksCsDhcc0u9e8BujQXVUpKZIDTMczCvj3tD2s" }
+
 [profiles.` + addressesProfile + `]
 nodes = ["pve1"]` + nodeAccess + `permitted_networks = ["192.168.1.0/24"]
 reserved_addresses = ["192.168.1.100-199", "192.168.1.200-192.168.1.210"]
