@@ -18,8 +18,7 @@ func (o daemonOwner) adapt(argv []string) []string {
 	case argv[0] == "systemctl":
 		return slices.Concat([]string{"systemctl", "--user", "--machine", o.name + "@"}, argv[1:])
 	case argv[0] == "docker":
-		asUser := []string{"runuser", "-u", o.name, "--", "docker", "--host", "unix:///run/user/" + o.uid + "/docker.sock"}
-		return append(asUser, show.Each(argv[1:], runtimes.NativeName)...)
+		return append(runtimes.RootlessDockerClient(o.name, o.uid), show.Each(argv[1:], runtimes.NativeName)...)
 	}
 	return argv
 }

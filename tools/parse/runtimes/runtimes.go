@@ -107,3 +107,8 @@ func NativeName(name string) string {
 	native, _, _ := strings.Cut(name, "@")
 	return native
 }
+
+// RootlessDockerClient is the command with which root reaches the Docker daemon of a user.
+func RootlessDockerClient(user, uid string) []string {
+	return []string{"runuser", "-u", user, "--", "docker", "--host", "unix:///run/user/" + uid + "/docker.sock"}
+}
