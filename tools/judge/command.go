@@ -65,6 +65,16 @@ func needsQuotes(arg string) bool {
 	return desktop.Linux.Quote(arg) != arg || desktop.Current.Quote(arg) != arg
 }
 
+// withSteps divides the script of a command that ends in sh -c SCRIPT. The limit on an argument's length
+// then applies to each of its steps.
+func withSteps(argv []string) []string {
+	last := len(argv) - 1
+	if last < 2 || !slices.Equal(argv[last-2:last], []string{"sh", "-c"}) {
+		return argv
+	}
+	return slices.Concat(argv[:last], strings.Split(argv[last], " && "))
+}
+
 // printable reports whether every argument is known and reaches the screen unchanged.
 // An argument that was shortened or masked names something else. This is the only check for
 // secrets, because nothing masks a line after it is quoted.

@@ -86,6 +86,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "Use cap_add and devices instead of privileged in its Compose file.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:      "DOCKER_RESTARTING",
@@ -112,6 +113,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "If the container needs only part of the API, use a socket proxy in its Compose file.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:      "DOCKER_START_DENIED",
@@ -188,7 +190,10 @@ func (j Judge) oneContainer(c model.Container) []*Finding {
 	if model.ValueOr(c.ExitCode, 0) == 128+sigill {
 		state.detail("It crashed on an illegal instruction, so the image probably needs a CPU feature such as AVX.")
 		if c.GuestType == "qemu" {
-			state.remedy(Remedy{Advice: "Set the VM's CPU type to host under Hardware → Processors, then shut it down and start it. If it is already host, use an image built for older CPUs."})
+			state.remedy(Remedy{
+				Advice:   "Set the VM's CPU type to host under Hardware → Processors, then shut it down and start it. If it is already host, use an image built for older CPUs.",
+				replaces: true,
+			})
 		}
 	}
 	if c.IsCurrentTask() && c.State == parse.StateExited {
@@ -246,7 +251,7 @@ func (j Judge) containerState(c model.Container) *Finding {
 	case c.State == parse.StatePaused:
 		return j.containerFinding(c, "DOCKER_DOWN", "", "is paused").remedyTemplate(&Remedy{
 			Advice:       "Unpause the container if it should be running.",
-			Precondition: "Make sure that no backup tool has paused it.",
+			Precondition: "Make sure that it was not paused for a backup or a rescue of its data.",
 			Commands:     []Command{inGuest("docker", "unpause", "{key}")},
 		}).withNativeRemedy(c)
 	case c.Hook != "" && c.FailedJob():
@@ -254,7 +259,7 @@ func (j Judge) containerState(c model.Container) *Finding {
 		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", "", predicate, measured("exit_code", c.ExitCode, "")...).remedy(hookRemedy(c))
 	case c.StartError != "" && c.Abandoned(j.Now):
 		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, "failed to start and has never run", fact("created", c.CreatedAt)).
-			remedy(Remedy{Advice: "Remove the container if it is not needed."})
+			remedy(Remedy{Advice: "Remove the container if it is not needed.", replaces: true})
 	case c.StartError != "":
 		return j.containerStartError(c)
 	}
@@ -384,7 +389,7 @@ func (j Judge) containerNetwork(c model.Container, runtime model.RuntimeAnswer) 
 	switch {
 	case owner == nil && listComplete:
 		return lost("the container that provided it was replaced").
-			remedy(Remedy{Advice: "Recreate the container from its Compose file. A restart fails, because it still refers to the old container's ID."})
+			remedy(Remedy{Advice: "Recreate the container from its Compose file. A restart fails, because it still refers to the old container's ID.", replaces: true})
 	case owner == nil:
 		return nil
 	case owner.State == parse.StateExited, owner.State == parse.StateDead:

@@ -42,6 +42,7 @@ func init() {
 				"Otherwise give one project a different name in its Compose file. Named volumes are prefixed with the project name, " +
 				"so pin their current names first.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:      "COMPOSE_SERVICE_MISSING",
@@ -81,6 +82,7 @@ func init() {
 			Advice: "Recreate the container from its Compose file when convenient, with any --env-file that you use. " +
 				"Data outside its volumes is lost. For a database, first check that the image is no new major.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:      "DOCKER_NO_HEALTHCHECK",
@@ -91,6 +93,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "Add a healthcheck to the service in its Compose file.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:     "DOCKER_UNREACHABLE",
@@ -116,6 +119,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "Before you restrict the port in the Compose file, check who uses it, such as a proxy in another guest.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	}, Rule{
 		Code:      "PORT_CONFLICT",
@@ -127,6 +131,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "Change one of the published ports in its Compose file.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+			replaces: true,
 		},
 	})
 }
@@ -320,7 +325,7 @@ func (j Judge) stack(subject, runtime string, s model.ComposeStack, all []model.
 			f := j.Find("COMPOSE_SERVICE_MISSING", Info, subject, serviceOf(s, service)+" has no container").
 				keyed(service.Service).
 				detail("Another service depends on it, but it may be optional, a provider or scaled to 0.").
-				remedy(Remedy{Advice: "If the service is required, create it from the project's Compose file."})
+				remedy(Remedy{Advice: "If the service is required, create it from the project's Compose file.", replaces: true}) // up can recreate the others
 			about(f, all...)
 		case model.StackDown, model.StackPartial:
 			about(j.stoppedService(subject, runtime, s, service).keyed(service.Service), service.Containers...)

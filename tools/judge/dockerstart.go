@@ -12,6 +12,7 @@ var startObstacles = map[parse.StartObstacle]failureMeaning{
 		what:        "One of its devices is missing",
 		advice:      "Reconnect the device or correct its path in the Compose file, then start the container.",
 		inContainer: "State.Error names the device. For /dev/fuse, enable FUSE under {vmid} → Options → Features. Add any other " + passDevice,
+		replaces:    true,
 	},
 	parse.ObstacleVolume: {
 		what:   "One of its volumes could not be mounted",
@@ -34,12 +35,14 @@ var startObstacles = map[parse.StartObstacle]failureMeaning{
 		advice: "Install the runtime and register it in /etc/docker/daemon.json.",
 	},
 	parse.ObstacleLogDriver: {
-		what:   "Its log driver failed",
-		advice: "Start the log server, or recreate the container with another log driver.",
+		what:     "Its log driver failed",
+		advice:   "Start the log server, or recreate the container with another log driver.",
+		replaces: true,
 	},
 	parse.ObstacleLayer: {
-		what:   "Its writable layer is gone",
-		advice: "Recreate the container from its Compose file. Its volumes are kept.",
+		what:     "Its writable layer is gone",
+		advice:   "Recreate the container from its Compose file.",
+		replaces: true,
 	},
 	parse.ObstacleAppArmor: {
 		what:        "Docker could not load its AppArmor profile",
@@ -47,32 +50,38 @@ var startObstacles = map[parse.StartObstacle]failureMeaning{
 		inContainer: logErrorMeanings[allowlist.LogAppArmor].inContainer,
 	},
 	parse.ObstaclePort: {
-		what:   "One of its ports is taken",
-		advice: logErrorMeanings[allowlist.LogAddressInUse].advice,
+		what:     "One of its ports is taken",
+		advice:   logErrorMeanings[allowlist.LogAddressInUse].advice,
+		replaces: true,
 	},
 	parse.ObstacleHostAddress: {
-		what:   "It publishes a port on an address that its host did not have",
-		advice: "Correct the address in the Compose file. If it appears only later in the boot, start the container again.",
+		what:     "It publishes a port on an address that its host did not have",
+		advice:   "Correct the address in the Compose file. If it appears only later in the boot, start the container again.",
+		replaces: true,
 	},
 	parse.ObstacleFirewall: {
 		what:   "Docker could not add its firewall rules",
 		advice: "Restart the Docker daemon, which recreates its chains after a firewall has flushed them.",
 	},
 	parse.ObstacleNetwork: {
-		what:   "Its network no longer exists",
-		advice: "Recreate the container from its Compose file. It still refers to the old network's ID.",
+		what:     "Its network no longer exists",
+		advice:   "Recreate the container from its Compose file. It still refers to the old network's ID.",
+		replaces: true,
 	},
 	parse.ObstacleCapability: {
-		what:   "Docker does not accept one of its capabilities",
-		advice: "Remove that capability from cap_add or cap_drop, and recreate the container.",
+		what:     "Docker does not accept one of its capabilities",
+		advice:   "Remove that capability from cap_add or cap_drop, and recreate the container.",
+		replaces: true,
 	},
 	parse.ObstacleUser: {
-		what:   "Its user or group does not exist in the image",
-		advice: "Give the user as a numeric ID, or pull the image again, and recreate the container.",
+		what:     "Its user or group does not exist in the image",
+		advice:   "Give the user as a numeric ID, or pull the image again, and recreate the container.",
+		replaces: true,
 	},
 	parse.ObstacleParentInterface: {
-		what:   "The parent interface of its macvlan or ipvlan network is missing",
-		advice: "Recreate the network with the interface's current name.",
+		what:     "The parent interface of its macvlan or ipvlan network is missing",
+		advice:   "Recreate the network with the interface's current name.",
+		replaces: true,
 	},
 	parse.ObstacleStaticAddress: {
 		what:   "Another container has taken its static IP address",
@@ -83,8 +92,9 @@ var startObstacles = map[parse.StartObstacle]failureMeaning{
 		advice: "Disconnect that name with docker network disconnect --force, then start the container.",
 	},
 	parse.ObstacleCPULimit: {
-		what:   "Its CPU limit exceeds the number of CPUs",
-		advice: "Lower cpus in its Compose file, or give the guest more cores.",
+		what:     "Its CPU limit exceeds the number of CPUs",
+		advice:   "Lower cpus in its Compose file, or give the guest more cores.",
+		replaces: true,
 	},
 	parse.ObstacleSysctl: {
 		what:   "AppArmor blocks a sysctl write that newer versions of runc and containerd.io make",
@@ -109,7 +119,7 @@ func (f *Finding) explainObstacle(c model.Container) *Finding {
 			meaning.what += "; it binds " + show.Few(sources)
 		}
 	}
-	return f.detail(meaning.what + ".").advise(meaning.adviceFor(c.GuestType))
+	return f.detail(meaning.what+".").adviseStep(meaning.adviceFor(c.GuestType), meaning.replaces)
 }
 
 func boundSources(c model.Container) (sources []string) {

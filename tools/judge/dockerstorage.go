@@ -26,13 +26,14 @@ func init() {
 				"containers. On ZFS before 2.2, use fuse-overlayfs instead. Once they work, delete the vfs directory in " +
 				"Docker's root directory to free the space.",
 			Commands: []Command{inGuest("docker", "info")},
+			replaces: true,
 		},
 	})
 }
 
 // DockerUsesVFS reports the vfs driver of the target's LXC container. device is that of the
 // filesystem with the layers.
-func DockerUsesVFS(t *Target, device string, mounts []parse.GuestMount, measured []parse.GuestFilesystem) *Finding {
+func DockerUsesVFS(t *Target, device string, mounts []parse.GuestMount, measured []parse.GuestFilesystem, containers []model.Container) *Finding {
 	const summary = "Docker uses the vfs storage driver, which copies every layer in full"
 	guest := t.Guest.GuestLook
 	for _, fs := range containerFilesystems(guest, BuildGuestStatus(guest), measured) {
@@ -48,7 +49,8 @@ func DockerUsesVFS(t *Target, device string, mounts []parse.GuestMount, measured
 		return f.explains(fullFilesystemCause(t.Subject, fs.MountPoint)).remedy(Remedy{
 			Advice:   "Free up or add space first, because the images will have to be pulled again. " + RuleOf(f.Code).Remedy.Advice,
 			Commands: []Command{inGuest("du", "-xhd2", operand(fs.MountPoint))},
-		})
+			replaces: true,
+		}).replacing(containers)
 	}
-	return t.Judge.Find("DOCKER_VFS_DRIVER", Info, t.Subject, summary)
+	return t.Judge.Find("DOCKER_VFS_DRIVER", Info, t.Subject, summary).replacing(containers)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -21,6 +22,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Give the network another subnet in its Compose file, or set default-address-pools in " +
 				"/etc/docker/daemon.json. Then recreate the network.",
+			replaces: true,
 		},
 		Priority: priorityContainer,
 		Keyed:    true,
@@ -33,8 +35,10 @@ func checkDockerSubnets(t *Target) []*Finding {
 		return nil
 	}
 	subnets := map[string]netip.Prefix{}
+	members := map[string][]model.Container{}
 	for _, c := range t.Runtime.Containers {
 		for _, network := range c.Networks {
+			members[network.Name] = append(members[network.Name], c)
 			if network.IPv4.IsValid() && c.User == "" { // a user's networks add no route to the guest
 				subnets[network.Name] = network.IPv4.Masked()
 			}
@@ -44,7 +48,8 @@ func checkDockerSubnets(t *Target) []*Finding {
 	for name, subnet := range subnets {
 		if lan, found := coveredLAN(subnet, LinksSource.Get(t)); found {
 			summary := fmt.Sprintf("container network %s (%s) overlaps the LAN %s", show.Quote(name), subnet, lan)
-			out = append(out, t.Judge.Find("DOCKER_SUBNET_OVERLAP", "", t.Subject, summary, fact("subnet", subnet.String())).keyed(name))
+			f := t.Judge.Find("DOCKER_SUBNET_OVERLAP", "", t.Subject, summary, fact("subnet", subnet.String()))
+			out = append(out, f.keyed(name).replacing(members[name]))
 		}
 	}
 	return out

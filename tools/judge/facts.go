@@ -26,6 +26,10 @@ type findingFacts struct {
 	siteSymptom string
 	// containers names those that it is about.
 	containers []string
+	// step is the remedy before guard has changed it, and replaced are the containers that it may recreate or remove.
+	step     Remedy
+	guard    guard
+	replaced []model.Container
 	// openPorts are those that it finds published on all interfaces.
 	openPorts []model.ContainerPort
 	// blockedPorts are the TCP ports to which the firewall admits nobody.
@@ -75,7 +79,7 @@ func (f *Finding) aboutContainers(containers []model.Container) *Finding {
 	if f != nil {
 		f.facts.containers = show.Each(containers, func(c model.Container) string { return c.Name })
 	}
-	return f
+	return f.replacing(containers)
 }
 
 // Containers names the Docker or Podman containers that the finding is about. It is nil for a stored finding.

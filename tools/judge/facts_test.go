@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -68,7 +69,7 @@ func TestMergedFindingHasNoFactsOfItsParts(t *testing.T) {
 		return Judge{}.Find("DOCKER_EXITED_NONZERO", "", "stack/101/app", name).keyed(name).exitedWith(killedExit).failingSince(1)
 	}
 	merged := Merged([]*Finding{part("db"), part("web")})
-	if diff := cmp.Diff(findingFacts{}, merged[0].facts, cmp.AllowUnexported(findingFacts{}, wording{})); diff != "" {
+	if diff := cmp.Diff(findingFacts{}, merged[0].facts, cmp.AllowUnexported(findingFacts{}, wording{}, Remedy{}, guard{}, dataloss.Risk{})); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -121,21 +121,32 @@ func (f *Finding) remedy(r Remedy) *Finding {
 
 // advise replaces the advice and keeps the commands. Placeholders are expanded in it for as long
 // as the finding has a default remedy.
-func (f *Finding) advise(advice string) *Finding {
+func (f *Finding) advise(advice string) *Finding { return f.adviseStep(advice, false) }
+
+// adviseStep is advise for a step that may recreate or remove the finding's containers.
+func (f *Finding) adviseStep(advice string, replaces bool) *Finding {
 	if f == nil {
 		return nil
 	}
-	if f.draft != nil && f.draft.template != nil {
-		template := *f.draft.template
-		template.Advice = advice
-		return f.remedyTemplate(&template)
-	}
-	var remedy Remedy
-	if f.Remedy != nil {
-		remedy = *f.Remedy
+	hasTemplate := f.draft != nil && f.draft.template != nil
+	remedy := f.unguardedRemedy()
+	if hasTemplate {
+		remedy = *f.draft.template
 	}
 	remedy.Advice = advice
+	remedy.replaces = replaces
+	if hasTemplate {
+		return f.remedyTemplate(&remedy)
+	}
 	return f.remedy(remedy)
+}
+
+// unguardedRemedy is the remedy as its check gave it. It is zero if there is none.
+func (f *Finding) unguardedRemedy() Remedy {
+	if f.facts.step.replaces {
+		return f.facts.step
+	}
+	return model.ValueOr(f.Remedy, Remedy{})
 }
 
 // remedyOf uses the default remedy of another rule.
@@ -163,6 +174,11 @@ func (f *Finding) applyTemplate() {
 }
 
 func (f *Finding) setRemedy(r *Remedy) {
+	f.facts.step = Remedy{}
+	if r != nil && r.replaces {
+		f.facts.step = *r
+		r = f.facts.guard.apply(*r)
+	}
 	f.Remedy = r
 	f.Fix = r.String()
 }

@@ -9,6 +9,8 @@ type failureMeaning struct {
 	// inContainer and inVM replace advice in such a guest.
 	inContainer string
 	inVM        string
+	// replaces is set if a Docker container has to be recreated to follow the advice.
+	replaces bool
 }
 
 func (m failureMeaning) adviceFor(guestType string) string {
@@ -28,6 +30,7 @@ var oldDataPath = failureMeaning{
 	what: "that PostgreSQL rejects its data directory",
 	advice: "If the log says \"unused mount/volume\", there is no old database: mount the volume at /var/lib/postgresql. " +
 		"Otherwise the files need the previous version until you upgrade them.",
+	replaces: true,
 }
 
 // logErrorMeanings continue "its log shows".
@@ -47,17 +50,20 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Free space or enlarge the disk that the log names, then start it again.",
 	},
 	allowlist.LogCPU: {
-		what:   "that the CPU lacks an instruction that it needs",
-		advice: "Use a build for older CPUs.",
-		inVM:   "Set the VM's CPU type to host under Hardware → Processors, then shut it down and start it. If it is already host, use a build for older CPUs.",
+		what:     "that the CPU lacks an instruction that it needs",
+		advice:   "Use a build for older CPUs.",
+		inVM:     "Set the VM's CPU type to host under Hardware → Processors, then shut it down and start it. If it is already host, use a build for older CPUs.",
+		replaces: true,
 	},
 	allowlist.LogExecFormat: {
-		what:   "that its program is not executable on this CPU architecture",
-		advice: "Install the build for this architecture. An empty program or a script without #! gives the same error.",
+		what:     "that its program is not executable on this CPU architecture",
+		advice:   "Install the build for this architecture. An empty program or a script without #! gives the same error.",
+		replaces: true,
 	},
 	allowlist.LogHeap: {
-		what:   "that its Java or JavaScript heap ran out",
-		advice: "Raise the application's heap limit, and the guest's memory if needed.",
+		what:     "that its Java or JavaScript heap ran out",
+		advice:   "Raise the application's heap limit, and the guest's memory if needed.",
+		replaces: true,
 	},
 	allowlist.LogMapCount: {
 		what:        "that vm.max_map_count is too low",
@@ -69,12 +75,14 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Add memory, or lower the application's memory settings.",
 	},
 	allowlist.LogOpenFiles: {
-		what:   "that it has too many open files",
-		advice: "Raise its limit of open files. If it watches files, also raise fs.inotify.max_user_instances.",
+		what:     "that it has too many open files",
+		advice:   "Raise its limit of open files. If it watches files, also raise fs.inotify.max_user_instances.",
+		replaces: true,
 	},
 	allowlist.LogAddressInUse: {
-		what:   "that its port is already in use",
-		advice: "Find the other listener with ss -tulpn, then move one of the two to another port.",
+		what:     "that its port is already in use",
+		advice:   "Find the other listener with ss -tulpn, then move one of the two to another port.",
+		replaces: true,
 	},
 	allowlist.LogAddressMissing: {
 		what:   "that it cannot bind to its configured address",
@@ -90,40 +98,47 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Check that the socket's directory exists and belongs to the service's user.",
 	},
 	allowlist.LogRuntimeVersion: {
-		what:   "that it needs another version of Node.js, Java or .NET",
-		advice: "Install the version that the application requires, and rebuild its native modules.",
+		what:     "that it needs another version of Node.js, Java or .NET",
+		advice:   "Install the version that the application requires, and rebuild its native modules.",
+		replaces: true,
 	},
 	allowlist.LogLibrary: {
-		what:   "that a shared library is missing or has the wrong version",
-		advice: "Install the library that the log names, or a build of the application for this OS release.",
+		what:     "that a shared library is missing or has the wrong version",
+		advice:   "Install the library that the log names, or a build of the application for this OS release.",
+		replaces: true,
 	},
 	allowlist.LogModule: {
 		what:   "that a Python or Node.js module is missing",
 		advice: "Reinstall the application's dependencies. After an OS upgrade, recreate its Python virtual environment.",
 	},
 	allowlist.LogDatabaseVersion: {
-		what:   "that the database files belong to another server version",
-		advice: "The files need the previous server version until you have followed the database's upgrade procedure.",
+		what:     "that the database files belong to another server version",
+		advice:   "The files need the previous server version until you have followed the database's upgrade procedure.",
+		replaces: true,
 	},
 	allowlist.LogDatabaseCorrupt: {
 		what:   "that its database is corrupt",
 		advice: "Copy the database files first, then repair them or restore them from a backup.",
 	},
 	allowlist.LogDatabaseSchema: {
-		what:   "that the database schema does not match the application",
-		advice: "Run the application's pending migrations, or go back to its previous version.",
+		what:     "that the database schema does not match the application",
+		advice:   "Run the application's pending migrations, or go back to its previous version.",
+		replaces: true,
 	},
 	allowlist.LogDatabaseEmpty: {
-		what:   "that its data directory is empty and no password is set",
-		advice: "If it had data, check that its volume is mounted before you do anything else. Otherwise, set the password variable.",
+		what:     "that its data directory is empty and no password is set",
+		advice:   "If it had data, check that its volume is mounted before you do anything else. Otherwise, set the password variable.",
+		replaces: true,
 	},
 	allowlist.LogSetting: {
-		what:   "that a required setting is missing",
-		advice: "Set the variable that the log names. An update may have added it, or the environment file may be missing.",
+		what:     "that a required setting is missing",
+		advice:   "Set the variable that the log names. An update may have added it, or the environment file may be missing.",
+		replaces: true,
 	},
 	allowlist.LogCode: {
-		what:   "an error in the program's own code",
-		advice: "If this began with an update of the application or its runtime, go back to the previous version or install a fixed one.",
+		what:     "an error in the program's own code",
+		advice:   "If this began with an update of the application or its runtime, go back to the previous version or install a fixed one.",
+		replaces: true,
 	},
 	allowlist.LogDatabaseMissing: {
 		what:   "that its database does not exist",
@@ -134,8 +149,9 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Check that the database's directory exists and that the application's user can write to it.",
 	},
 	allowlist.LogLogin: {
-		what:   "that a database login was rejected",
-		advice: "Make the user and password in its settings match the database's. A database image reads its password variable only on its first start.",
+		what:     "that a database login was rejected",
+		advice:   "Make the user and password in its settings match the database's. A database image reads its password variable only on its first start.",
+		replaces: true,
 	},
 	allowlist.LogLocked: {
 		what:   "that its data is locked",
@@ -145,11 +161,13 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		what:        "that it cannot open /dev/net/tun",
 		advice:      "Load the tun module. A Docker container also needs the device and the NET_ADMIN capability.",
 		inContainer: "Add /dev/net/tun " + passDevice + " A Docker container also needs the device in its Compose file.",
+		replaces:    true,
 	},
 	allowlist.LogFUSE: {
 		what:        "that the FUSE device is missing",
 		advice:      "Load the fuse module. A Docker container also needs /dev/fuse.",
 		inContainer: "Enable FUSE under {vmid} → Options → Features, then restart the container.",
+		replaces:    true,
 	},
 	allowlist.LogSerialDenied: {
 		what:        "that it may not open its serial adapter",
@@ -173,13 +191,15 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Check storage-driver in /etc/docker/daemon.json. Containers and images made with one driver are invisible to another.",
 	},
 	allowlist.LogDockerAPI: {
-		what:   "that its Docker API version is too old for the daemon",
-		advice: "Update the application to a release that supports this version of Docker.",
+		what:     "that its Docker API version is too old for the daemon",
+		advice:   "Update the application to a release that supports this version of Docker.",
+		replaces: true,
 	},
 	allowlist.LogFirewall: {
 		what:        "that iptables or nftables failed",
 		advice:      "After a kernel update, reboot so that the netfilter modules can load. A Docker container needs the NET_ADMIN capability.",
 		inContainer: "Load the netfilter module that the log names on the node. A Docker container needs the NET_ADMIN capability.",
+		replaces:    true,
 	},
 	allowlist.LogDockerNetwork: {
 		what:   "that Docker could not set up its networks",
@@ -227,8 +247,9 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		advice: "Correct the line that the log names, then start it again.",
 	},
 	allowlist.LogOption: {
-		what:   "that it was started with an unknown option",
-		advice: "Remove the option from its command line. An update may have renamed it.",
+		what:     "that it was started with an unknown option",
+		advice:   "Remove the option from its command line. An update may have renamed it.",
+		replaces: true,
 	},
 	allowlist.LogOwnership: {
 		what:   "that its data has the wrong owner or mode",
@@ -259,6 +280,7 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 		what:        "that an operation was not permitted",
 		advice:      "Grant the capability or access that the operation in the log needs.",
 		inContainer: "Find the operation in the log. An unprivileged container cannot mount shares, load modules, set the clock or raise hard limits.",
+		replaces:    true,
 	},
 	allowlist.LogCommand: {
 		what:   "that a command was not found",

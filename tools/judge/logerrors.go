@@ -47,7 +47,7 @@ func (f *Finding) withLoggedMeaning(logged parse.LoggedError, meaning failureMea
 	f.Evidence = append(f.Evidence, fact("log_error", string(logged.Class)), fact("logged_at", show.At(logged.Time)))
 	f.facts.localReason = slices.Contains(localErrors, logged.Class)
 	f.deriveMessage()
-	f.advise(meaning.adviceFor(f.guestType()))
+	f.adviseStep(meaning.adviceFor(f.guestType()), meaning.replaces && f.Containers() != nil)
 
 	guest := model.ThingOf(f.Subject).Guest()
 	keepsName := logged.Class == allowlist.LogDNS && f.Code == "GUEST_SERVICE_FAILED" // only a container's name goes with it
@@ -63,7 +63,8 @@ func (f *Finding) withLoggedMeaning(logged parse.LoggedError, meaning failureMea
 // suggestLogAccess extends the advice for a failure whose error was not found, if log access is off.
 func (j Judge) suggestLogAccess(f *Finding) {
 	if f != nil && f.Remedy != nil && f.Severity != Info && j.LogAdvice != "" {
-		f.advise(show.Join(" ", f.Remedy.Advice, j.LogAdvice))
+		step := f.unguardedRemedy()
+		f.adviseStep(show.Join(" ", step.Advice, j.LogAdvice), step.replaces)
 		f.facts.wording.suggestsLogs = true
 	}
 }

@@ -21,7 +21,7 @@ func AdviseOnPorts(findings []Finding, userOf func(machine string, p model.Conta
 		if f.Remedy == nil || len(f.facts.openPorts) == 0 {
 			continue
 		}
-		remedy := *f.Remedy
+		remedy := f.unguardedRemedy()
 		remedy.Advice = "If only a reverse proxy installed on this machine needs the port, publish it on 127.0.0.1 in the Compose file."
 		for _, p := range f.facts.openPorts {
 			user, isChecked := userOf(model.MachineOf(f.Subject), p)
@@ -30,7 +30,7 @@ func AdviseOnPorts(findings []Finding, userOf func(machine string, p model.Conta
 				break
 			}
 			if !isChecked {
-				remedy = *f.Remedy
+				remedy = f.unguardedRemedy()
 			}
 		}
 		f.setRemedy(&remedy)

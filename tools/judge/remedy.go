@@ -19,6 +19,13 @@ type Remedy struct {
 	Precondition string `json:"precondition,omitempty"`
 	// Commands are steps to run in order, not alternatives.
 	Commands []Command `json:"commands,omitempty" verbatim:"true"`
+
+	// replaces is set if following it recreates or removes containers, also by an edit of their Compose file.
+	// It then passes a [guard], and only howTo may name a command that does so.
+	replaces bool
+	howTo    string
+	// isRescue is set if a guard has replaced its commands.
+	isRescue bool
 }
 
 // A Command is a suggested command.
@@ -146,7 +153,7 @@ func (j Judge) resolve(subject string, r Remedy) *Remedy {
 // resolveAt withholds all commands if one cannot be built exactly, because running only some
 // steps of a procedure can do harm.
 func (j Judge) resolveAt(at location, r Remedy) *Remedy {
-	resolved := &Remedy{Advice: r.Advice, Precondition: r.Precondition}
+	resolved := &Remedy{Advice: r.Advice, Precondition: r.Precondition, replaces: r.replaces, howTo: r.howTo}
 	for _, c := range r.Commands {
 		if call := j.toolCall(c); call != "" {
 			if advice, ok := withCall(resolved.Advice, "Call "+call+".", c.Argv); ok {
@@ -195,7 +202,7 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 		}
 	}
 	// The host's name is also shown unquoted, in the instruction.
-	if !printable(built.Argv) || !printable([]string{operand(built.Host)}) || hasShellSyntax(built.Host) {
+	if !printable(withSteps(built.Argv)) || !printable([]string{operand(built.Host)}) || hasShellSyntax(built.Host) {
 		return Command{}, false
 	}
 	login := Login{SSH: []string{built.Host}}

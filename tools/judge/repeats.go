@@ -71,6 +71,9 @@ func Merged(all []*Finding) []*Finding {
 	groups := map[string][]Finding{}
 	for _, f := range Findings(all...) {
 		key := f.Code + string(f.Severity)
+		if f.NeedsRescue() { // a merged finding has only the advice of its first part
+			key += f.Subject + f.Key
+		}
 		groups[key] = append(groups[key], f)
 	}
 	var out []*Finding

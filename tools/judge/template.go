@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/show"
 )
 
@@ -62,6 +63,8 @@ func expand(template Remedy, values map[string]string) Remedy {
 	r := Remedy{
 		Advice:       expandText(template.Advice, values),
 		Precondition: expandText(template.Precondition, values),
+		replaces:     template.replaces,
+		howTo:        template.howTo,
 	}
 	for _, c := range template.Commands {
 		c.Argv = show.Each(c.Argv, func(arg string) string { return expandArgument(arg, values) })
@@ -117,6 +120,9 @@ func (r Rule) genericRemedy(j Judge) *Remedy {
 	}
 	remedy := expand(*r.Remedy, values)
 	remedy.Commands = expand(*r.Remedy, genericValues).Commands
+	if remedy.replaces {
+		remedy.Advice += " " + dataloss.GeneralCaution
+	}
 	at := location{host: "NODE", vmid: "VMID", guestType: "lxc"}
 	if r.vmOnly {
 		at.guestType = "qemu"

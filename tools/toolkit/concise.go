@@ -75,14 +75,14 @@ func dropUnasked(p sizePolicy, r show.Tabler) {
 }
 
 // shortenRepeatedFixes refers to an earlier finding instead of repeating its fix word for word. Of
-// the informational findings with one code, only the first has a fix.
+// the informational findings with one code, only the first has a fix, and those that must be preceded by a rescue.
 func shortenRepeatedFixes(r show.Tabler) {
 	references, advised := map[string]string{}, map[string]bool{}
 	eachFinding(reflect.ValueOf(r), func(f *judge.Finding) {
-		if f.Severity == judge.Info && advised[f.Code] {
+		if f.Severity == judge.Info && advised[f.Code] && !f.NeedsRescue() {
 			f.Fix = ""
 		}
-		advised[f.Code] = true
+		advised[f.Code] = advised[f.Code] || !f.NeedsRescue()
 		reference, isRepeated := references[f.Fix]
 		if !isRepeated {
 			references[f.Fix] = "As for " + f.Code + " of " + f.Subject + "."

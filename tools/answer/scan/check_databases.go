@@ -9,7 +9,6 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/session"
-	"pvelens/tools/show"
 )
 
 func init() {
@@ -43,11 +42,12 @@ func checkDatabaseFiles(t *Target) (findings []*judge.Finding) {
 	}
 	found := appread.SearchDatabases(t.Session, t.Docker, host)
 	for _, c := range t.Runtime.Containers {
-		evident := model.LooseDatabases(c, model.DatabaseSearch{})
-		isNew := func(db model.LooseDatabase) bool {
-			return !slices.ContainsFunc(evident, func(other model.LooseDatabase) bool { return other.Volume == db.Volume })
+		evident := t.Judge.LooseDatabases(t.Runtime.Place, c, model.LooseDatabases(c, model.DatabaseSearch{}))
+		for _, f := range t.Judge.LooseDatabases(t.Runtime.Place, c, model.LooseDatabases(c, found[c.ID])) {
+			if !slices.ContainsFunc(evident, func(other *judge.Finding) bool { return other.Code == f.Code && other.Key == f.Key }) {
+				findings = append(findings, f)
+			}
 		}
-		findings = append(findings, t.Judge.LooseDatabases(t.Runtime.Place, c, show.Only(model.LooseDatabases(c, found[c.ID]), isNew))...)
 	}
 	return findings
 }

@@ -33,5 +33,6 @@ func checkDockerStorage(t *Target) []*judge.Finding {
 	place.Entry = t.Entry
 	measured, err := measureContainer(t)
 	t.Miss(err)
-	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, docker.ReadGuestMounts(t.Session, place), measured)}
+	containers, _ := docker.RootContainers(t.Session.Isolated(), docker.NewDockerPlace(t.Place)) // without them, the advice has a caution
+	return []*judge.Finding{judge.DockerUsesVFS(&t.Target, root.VFSDevice, docker.ReadGuestMounts(t.Session, place), measured, containers)}
 }

@@ -173,7 +173,9 @@ func (r *runner) run(check registered, t *Target) {
 	var findings []judge.Finding
 	ran := t.prepare(check.Check)
 	if ran {
-		findings = slices.DeleteFunc(judge.Findings(check.run(t)...), t.disproves)
+		drafts := check.run(t)
+		t.guardAdvice(drafts)
+		findings = slices.DeleteFunc(judge.Findings(drafts...), t.disproves)
 	}
 	r.record(check, t.outcome(ran, findings), findings...)
 }

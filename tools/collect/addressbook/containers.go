@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/collect/workloadread"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -168,8 +169,8 @@ func (b *Book) doubtUndescribed(p *docker.DockerPlace) {
 	})
 	for _, c := range p.Undescribed {
 		for _, name := range slices.DeleteFunc(slices.Clone(c.On), isBuiltIn) {
-			doubt := fmt.Sprintf("Docker cannot inspect container %s in %s, which may have an address on network %s; remove it with `docker rm`",
-				show.ID(c.Name), p.Name(), show.ID(name))
+			doubt := fmt.Sprintf("Docker cannot inspect container %s in %s, which may have an address on network %s; %s",
+				show.ID(c.Name), p.Name(), show.ID(name), docker.RemoveUndescribed(c))
 			switch network, isKnown := read()[name]; {
 			case isKnown && !network.IsOnLAN && !slices.ContainsFunc(network.Gateways, b.outside):
 			case len(network.Subnets) == 0:
@@ -203,7 +204,7 @@ func (b *Book) containersOf(p *docker.DockerPlace, reserved []guestaddresses.Ent
 			hasRange := slices.ContainsFunc(reserved, func(e guestaddresses.Entry) bool { return e.Network == n.Name })
 			leads = leads || hasRange || b.isRoutedIPVLAN(n)
 			if !n.Assigned && len(n.Fixed) == 0 && !hasRange && (leads || !told && p.Place.Runtime == "podman") {
-				b.miss("container %s in %s is stopped; its address on network %s is unknown; start or remove it", show.ID(c.Name), where, show.ID(n.Name))
+				b.miss("container %s in %s is stopped; its address on network %s is unknown; %s", show.ID(c.Name), where, show.ID(n.Name), dataloss.StartOrRemove(c))
 			}
 			h := model.Holder{Source: sourceContainer, MAC: n.MAC, State: show.Either(n.Assigned, model.Running, model.Stopped)}
 			h.Detail = fmt.Sprintf("container %s in %s, network %s%s", show.ID(c.Name), where, show.ID(n.Name), show.If(!n.Assigned, " (stopped)"))

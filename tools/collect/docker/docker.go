@@ -434,6 +434,17 @@ func rememberContainers(s *session.Session, places []*DockerPlace) {
 	inventory.AddKnown(s, names)
 }
 
+// RootContainers reads the containers of root's Docker on one machine.
+func RootContainers(s *session.Session, place *DockerPlace) (containers []model.Container, isListed bool) {
+	place.Brief = true
+	for _, runtime := range ReadContainers(s, []*DockerPlace{place}) {
+		if runtime.HasRootDocker() {
+			return model.Containers(runtime.RuntimeAnswer), true
+		}
+	}
+	return nil, false
+}
+
 func (p *DockerPlace) HasRootDocker() bool {
 	return p.Place.Status == model.PlaceOK && p.Place.Runtime == "docker" && !p.isRootlessDocker()
 }

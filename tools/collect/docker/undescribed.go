@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 
+	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -44,11 +46,20 @@ func missUndescribed(s *session.Session, p *DockerPlace) {
 		return
 	}
 	problem := session.Errorf(show.Unsupported, "%s: %s", p.Name(), undescribedText(p.Undescribed)).
-		WithHint("remove such a container with `docker rm`, or create it again").About(p.Place.Subject(""))
+		WithHint(removalOf("remove such a container with `docker rm`, or create it again", p.Undescribed...)).About(p.Place.Subject(""))
 	isInStack := slices.ContainsFunc(p.Undescribed, func(c parse.Container) bool { return c.Compose != nil })
 	if s.IsInCheck() || isInStack && !p.OnlyRoot {
 		s.Miss(p.ProblemNode(), problem)
 	} else {
 		s.Note(p.ProblemNode(), problem)
 	}
+}
+
+// RemoveUndescribed is the way out of a doubt that a container casts which Docker cannot inspect.
+func RemoveUndescribed(c parse.Container) string { return removalOf("remove it with `docker rm`", c) }
+
+// removalOf never knows of a database, since the mounts of such containers cannot be read.
+func removalOf(step string, undescribed ...parse.Container) string {
+	containers := show.Each(undescribed, func(c parse.Container) model.Container { return model.Container{ID: c.ID, Name: c.Name} })
+	return dataloss.Of(containers, nil).GuardClause(step)
 }

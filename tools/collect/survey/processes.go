@@ -53,15 +53,8 @@ func readProcesses(s *session.Session, inv *inventory.Inventory, isEntered func(
 			jobs = append(jobs, func(c *collector) {
 				c.host = guestHost(p)
 				read(c, p.Node, func(e *session.Entry) {
-					if !isEntered(p) {
-						return
-					}
-					if fallback := docker.FindFallbackHost(s, p); fallback != nil {
-						c.readDockerHost(fallback)
-					} else if c.host.Kind == services.LXC {
-						c.readFromNode(e, p.VMID)
-					} else {
-						c.useSearch(vm.ReadProcesses(s, e, p))
+					if isEntered(p) {
+						c.readGuestProcesses(e, p)
 					}
 				})
 			})
@@ -78,4 +71,33 @@ func readProcesses(s *session.Session, inv *inventory.Inventory, isEntered func(
 		job(&c)
 		return finish(&c)
 	})
+}
+
+func (c *collector) readGuestProcesses(node *session.Entry, p *inventory.Place) {
+	if fallback := docker.FindFallbackHost(c.s, p); fallback != nil {
+		c.readDockerHost(fallback)
+	} else if c.host.Kind == services.LXC {
+		c.readFromNode(node, p.VMID)
+	} else {
+		c.useSearch(vm.ReadProcesses(c.s, node, p))
+	}
+}
+
+// ContainerProcesses reads only the processes of a running guest or Docker host, to find those of some
+// containers of root's Docker.
+func ContainerProcesses(s *session.Session, place *docker.DockerPlace, containers []model.Container) services.Host {
+	c := collector{s: s}
+	if guest := place.Guest; guest == nil {
+		c.host = dockerHost(place.Entry)
+		c.readDockerHost(place.Entry)
+	} else {
+		c.host = guestHost(guest)
+		node, err := guest.In.At(guest.Node)
+		if err == nil || docker.FindFallbackHost(s, guest) != nil {
+			c.readGuestProcesses(node, guest)
+		}
+	}
+	c.namespaces = nil
+	runtime := model.ContainerPlace{Where: place.Place.Where, Runtime: string(services.Docker), Status: model.PlaceOK}
+	return c.finish([]model.RuntimeAnswer{{Place: runtime, Containers: containers}})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
@@ -93,7 +94,10 @@ func (s Stack) Remedy() string {
 	if s.Removal != nil {
 		return show.Either(s.outlastsUp, "move its files", removedRemedy)
 	}
-	return show.If(!s.outlastsUp, "recreate all the stack's services")
+	if s.outlastsUp {
+		return ""
+	}
+	return dataloss.Of(s.Members, nil).GuardClause("recreate all the stack's services")
 }
 
 // doubt takes containers with the same directory. The files in another machine's Portainer change only when it deploys them.

@@ -234,7 +234,7 @@ func TestDuplicatesAreTheSameEverywhere(t *testing.T) {
 	p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
 	want := harness.MustCall[*judge.Audit](t, env, "config_audit", `{"code":"IP_DUPLICATE","detail":"detailed"}`).Judged()
 	got := harness.MustCall[*addresses.AddressList](t, env, "list_addresses", `{"detail":"detailed"}`).Findings
-	if d := cmp.Diff(want, got, cmpopts.IgnoreUnexported(judge.Finding{}, judge.Command{})); d != "" || len(got) != 1 {
+	if d := cmp.Diff(want, got, cmpopts.IgnoreUnexported(judge.Finding{}, judge.Remedy{}, judge.Command{})); d != "" || len(got) != 1 {
 		t.Errorf("%d found (-audit +list):\n%s", len(got), d)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/model/portclaims"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
@@ -193,11 +194,11 @@ func unreadContainers(places []*docker.DockerPlace, remembered []portclaims.Clai
 			doubts = append(doubts, runtime.String()+": "+show.Join("; ", runtime.Reason, runtime.Hint))
 		}
 		for _, c := range p.Undescribed {
-			doubts = append(doubts, "container "+show.ID(c.Name)+", which Docker cannot inspect; remove it with `docker rm`")
+			doubts = append(doubts, "container "+show.ID(c.Name)+", which Docker cannot inspect; "+docker.RemoveUndescribed(c))
 		}
 		for _, c := range show.Only(p.Containers, portclaims.HidesPorts) {
 			if !slices.ContainsFunc(remembered, func(seen portclaims.Claim) bool { return seen.Name == c.Name }) {
-				doubts = append(doubts, "container "+show.ID(c.Name)+", which uses the host network and is not running; start or remove it")
+				doubts = append(doubts, "container "+show.ID(c.Name)+", which uses the host network and is not running; "+dataloss.StartOrRemove(c))
 			}
 		}
 	}
