@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/profiles"
+	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/registry"
 	"pvelens/tools/collect/workloadread"
@@ -41,9 +42,15 @@ func Report(s *session.Session, places []*docker.DockerPlace, flag *bool, shell 
 		})
 	}
 	concurrent.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
-		if d.NeedsEnvFiles() {
-			d.ApplyEnvFiles(envFiles(s, places[i]))
-		}
+		advised := d.ToSearch()
+		concurrent.Together(
+			func() { d.Searches = appread.SearchContainers(s, places[i], advised) },
+			func() {
+				if d.NeedsEnvFiles() {
+					d.ApplyEnvFiles(envFiles(s, places[i]))
+				}
+			},
+		)
 	})
 	r := imageupdates.NewReport(daemons, shell)
 	r.NotSearched, r.RegistriesAskedAt = gaps(places), askedAt

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/model/imagetags"
 	"pvelens/tools/show"
 )
@@ -63,6 +64,8 @@ type Container struct {
 type Daemon struct {
 	Containers []*Container
 	HasMirror  bool
+	// Searches has the databases of the containers in [Daemon.ToSearch].
+	Searches dataloss.Searches
 }
 
 // NewDaemon judges containers by what their machine knows. unread says why images may be missing.
@@ -117,7 +120,7 @@ func (c *Container) judgeLocally(images map[string]*Image, unread string) {
 	}
 	switch {
 	case c.Retagged:
-		c.Reason = "the tag " + show.ID(c.ref.Tag) + " was replaced or removed; if the machine still has it, recreate the container to use that image"
+		c.Reason = "the tag " + show.ID(c.ref.Tag) + " was replaced or removed"
 	case image == nil:
 		c.Reason = cmp.Or(unread, "the runtime did not describe the image")
 	case c.ref.Repository == "":

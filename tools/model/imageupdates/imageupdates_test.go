@@ -20,6 +20,9 @@ type shop struct {
 	containers []model.Container
 	images     map[string]*Image
 	envLabels  map[string]string // as JSON
+	// endangered names the container with a database in its layer. With isUnsearched, no search has run.
+	endangered   string
+	isUnsearched bool
 }
 
 func (s *shop) add(service, reference string) (*model.Container, *Image) {
@@ -49,6 +52,7 @@ func (s *shop) report(v imagetags.Verdict) Report {
 		}
 	}
 	d.ApplyEnvFiles(labels)
+	d.Searches = s.search(d.ToSearch())
 	return NewReport([]*Daemon{d}, func(_ string, commands ...[]string) (lines []string) {
 		for _, argv := range commands {
 			lines = append(lines, strings.Join(argv, " "))

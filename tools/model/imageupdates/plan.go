@@ -48,11 +48,12 @@ func (p plan) recreated() []*Container {
 	})
 }
 
-// commands name services, so that the others are neither pulled nor started without need.
-func (p plan) commands() (commands [][]string) {
+// commands name services, so that the others are neither pulled nor started without need. touched holds
+// the containers that they may recreate, which includes dependencies that differ from their files.
+func (p plan) commands() (commands [][]string, touched []*Container) {
 	updated := show.Only(p.routine, p.daemon.canCompose)
 	if len(updated) == 0 {
-		return nil
+		return nil, nil
 	}
 	if pulled := servicesOf(show.Only(updated, (*Container).needsPull)); pulled != nil {
 		commands = append(commands, append(updated[0].compose("pull"), pulled...))
@@ -60,14 +61,16 @@ func (p plan) commands() (commands [][]string) {
 	for waiting := p.recreated(); len(waiting) > 0; {
 		ready := readyAmong(waiting)
 		if len(ready) == 0 {
-			return nil // the networks form a cycle
+			return nil, nil // the networks form a cycle
 		}
 		for _, group := range show.Groups(ready, (*Container).origin) {
-			commands = append(commands, p.up(group, without(p.recreated(), waiting)))
+			argv, reached := p.up(group, without(p.recreated(), waiting))
+			commands = append(commands, argv)
+			touched = append(touched, reached...)
 		}
 		waiting = without(waiting, ready)
 	}
-	return commands
+	return commands, touched
 }
 
 // readyAmong returns the containers that need no other's network, and those that Compose creates
@@ -83,10 +86,13 @@ func readyAmong(waiting []*Container) []*Container {
 }
 
 // up recreates containers of one origin, after earlier commands have recreated those that are done.
-func (p plan) up(group, done []*Container) []string {
+// It also returns the containers that the command may recreate.
+func (p plan) up(group, done []*Container) (argv []string, touched []*Container) {
 	first := group[0]
 	project := show.Only(p.daemon.Containers, func(c *Container) bool { return c.of.Project == first.of.Project && !c.of.OneOff })
-	argv, services := first.compose("up", "-d"), servicesOf(group)
+	argv = first.compose("up", "-d")
+	services := servicesOf(group)
+	touched = project
 	replicas := func(service string) int {
 		return len(show.Only(project, func(c *Container) bool { return c.of.Service == service }))
 	}
@@ -96,15 +102,19 @@ func (p plan) up(group, done []*Container) []string {
 		mayDiffer := !c.isEnvRead || c.origin() != first.origin() || replicas(c.of.Service) > 1
 		mayBeUpdated := c.hasOtherImage() && !slices.Contains(done, c) || c.isUnpinnedDatabase()
 		mayStart := c.Status == Stopped && !c.isAwaitedBy(project)
-		return mayDiffer || mayBeUpdated || mayStart || isForced && first.of.IsOfCompose1() // which forces dependencies too
+		isForcedToo := isForced && first.of.IsOfCompose1() // which forces dependencies
+		return mayDiffer || mayBeUpdated || mayStart || isForcedToo
 	}
-	// The option is not the default, because it empties the label depends_on.
-	if others := without(project, group); slices.ContainsFunc(others, mayChange) {
+	// The option is not the default, because it empties the label depends_on. Without it, Compose recreates
+	// a dependency whose settings were edited.
+	if others := without(project, group); slices.ContainsFunc(others, mayChange) || p.daemon.riskOf(others...).IsKnown() {
 		argv = append(argv, "--no-deps")
 		jobs := show.Only(others, func(c *Container) bool {
-			return c.isAwaitedBy(group) && c.origin() == first.origin() && p.daemon.canCompose(c)
+			isJob := c.isAwaitedBy(group) && c.origin() == first.origin()
+			return isJob && p.daemon.canCompose(c) && !p.daemon.riskOf(c).IsKnown()
 		})
-		services = servicesOf(slices.Concat(group, jobs))
+		touched = slices.Concat(group, jobs)
+		services = servicesOf(touched)
 	}
 	if isForced {
 		argv = append(argv, "--force-recreate")
@@ -114,7 +124,7 @@ func (p plan) up(group, done []*Container) []string {
 			argv = append(argv, "--scale", fmt.Sprint(service, "=", n))
 		}
 	}
-	return append(argv, services...)
+	return append(argv, services...), touched
 }
 
 // isAwaitedBy is true of a job, such as a migration, that must finish before one of the others starts.

@@ -35,7 +35,7 @@ func NewReport(daemons []*Daemon, shell Shell) Report {
 		for _, c := range d.Containers {
 			r.ContainerCounts[c.Status]++
 			if !c.needsAction() {
-				r.OtherContainers = append(r.OtherContainers, *c)
+				r.OtherContainers = append(r.OtherContainers, d.otherRow(c))
 			}
 		}
 	}
@@ -47,6 +47,15 @@ func NewReport(daemons []*Daemon, shell Shell) Report {
 		return cmp.Compare(model.ValueOr(b.ImageAgeS, 0), model.ValueOr(a.ImageAgeS, 0))
 	})
 	return r
+}
+
+// otherRow is that of a container without a known update.
+func (d *Daemon) otherRow(c *Container) Container {
+	row := *c
+	if c.Retagged {
+		row.Reason += "; if the machine still has it, " + d.riskOf(d.updatedWith(c)...).GuardClause("recreate the container to use that image")
+	}
+	return row
 }
 
 // Brief only counts the containers that need no attention. An old image may have been abandoned.
@@ -102,12 +111,18 @@ func StackTables(r Report) []show.Table {
 		for url := range show.Groups(s.Containers, func(c Container) string { return c.ReleaseNotes }) {
 			t = t.Noted(show.If(url != "", "Release notes: "+url))
 		}
-		t = t.Noted(s.Advice)
-		for _, line := range s.Commands {
-			t.CommandNotes, t.Notes = append(t.CommandNotes, len(t.Notes)), append(t.Notes, "\t"+line)
-		}
-		return t
+		t = WithCommands(t.Noted(s.RescueAdvice), s.Rescue)
+		return WithCommands(t.Noted(s.Advice), s.Commands)
 	})
+}
+
+// WithCommands adds lines to paste to the notes of a table.
+func WithCommands(t show.Table, lines []string) show.Table {
+	for _, line := range lines {
+		t.CommandNotes = append(t.CommandNotes, len(t.Notes))
+		t.Notes = append(t.Notes, "\t"+line)
+	}
+	return t
 }
 
 // OtherTables shows the remaining containers, and what is not known.

@@ -19,6 +19,17 @@ type Stack struct {
 	// Advice must be followed before Commands, which never install a known new major or series.
 	Advice   string   `json:"advice,omitempty"`
 	Commands []string `json:"commands,omitempty" verbatim:"true"`
+	// AtRisk lists the containers that would lose a database in an update. Commands recreate none of them.
+	AtRisk []AtRisk `json:"at_risk,omitempty"`
+	// RescueAdvice says how to update those. Rescue pauses them, so it is kept apart from the commands that a script may run.
+	RescueAdvice string   `json:"rescue_advice,omitempty"`
+	Rescue       []string `json:"rescue_commands,omitempty" verbatim:"true"`
+}
+
+// AtRisk is a container with the paths of the databases that its successor might not have.
+type AtRisk struct {
+	Container string   `json:"container"`
+	Databases []string `json:"databases"`
 }
 
 // A Shell returns the lines that run commands on a subject's machine, or none if it cannot give them exactly.
@@ -34,9 +45,15 @@ func (d *Daemon) stacks(shell Shell) (stacks []Stack) {
 			row.Where = model.Where{}
 			stack.Containers = append(stack.Containers, row)
 		}
+		held := show.Only(members, func(c *Container) bool { return d.riskOf(d.updatedWith(c)...).IsKnown() })
+		if held != nil {
+			stack.withhold(d, held, shell)
+		}
 		advice := warnings(members)
-		if routine := show.Only(members, (*Container).isRoutine); routine != nil {
+		if routine := show.Only(without(members, held), (*Container).isRoutine); routine != nil {
 			advice = append(advice, stack.follow(d.plan(routine), shell)...)
+		} else if held != nil {
+			advice = append(advice, edits(show.Only(held, (*Container).isRoutine), stack.ManagedBy == ""))
 		}
 		stack.Advice = show.Join(" ", advice...)
 		stacks = append(stacks, stack)
@@ -54,15 +71,20 @@ func (s *Stack) follow(p plan, shell Shell) (advice []string) {
 		return []string{"Update nothing until the tag of " + namesOf(blockers) + " names the version that runs now: " +
 			"that database uses a shared network, and would be recreated with another image."}
 	}
-	s.Commands = shell(p.routine[0].of.Subject(""), p.commands()...)
+	commands, touched := p.commands()
+	s.Commands = shell(p.routine[0].of.Subject(""), commands...)
 	if p.daemon.HasMirror && slices.ContainsFunc(p.routine, (*Container).MayLagInMirror) {
 		advice = append(advice, "Docker pulls through a mirror, which may still have the old image.")
 	}
 	advice = append(advice, edits(p.routine, s.ManagedBy == ""), s.lastStep(p.routine))
 	if s.Commands == nil {
-		return append(advice, p.networkAdvice(nil)...)
+		advice = append(advice, p.networkAdvice(nil)...)
+	} else {
+		advice = slices.Concat(advice, p.networkAdvice(p.recreated()), caveats(p.recreated()))
 	}
-	return slices.Concat(advice, p.networkAdvice(p.recreated()), caveats(p.recreated()))
+	replaced := slices.Concat(p.daemon.updatedWith(p.routine...), touched)
+	risk := p.daemon.riskOf(show.Only(p.daemon.Containers, func(c *Container) bool { return slices.Contains(replaced, c) })...)
+	return []string{risk.Guard(show.Join(" ", advice...), "")}
 }
 
 // edits says what a pull alone would not change. The files are not read, and may already have the new tag.
