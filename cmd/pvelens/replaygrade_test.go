@@ -111,10 +111,12 @@ func unwrapAnswer(text string) string {
 	return labSiteName.ReplaceAllString(lineWraps.ReplaceAllString(text, " "), "SITE")
 }
 
+// partsOfWhy needs no blank lines, which a full screen leaves out. The evidence and the rest of the advice are indented.
+var partsOfWhy = regexp.MustCompile(`(?s)\A(.*?)(\z|\n[\n ].*?)(?:Next:([^\n]*(?:\n [^\n]*)*).*)?\z`)
+
 func answerOfWhy(screen string) gradedAnswer {
-	conclusion, rest, _ := strings.Cut(screen, "\n\n")
-	evidence, advice, _ := strings.Cut(rest, "Next:")
-	advice, _, _ = strings.Cut(advice, "\n\n")
+	parts := partsOfWhy.FindStringSubmatch(screen)
+	conclusion, evidence, advice := parts[1], parts[2], parts[3]
 	return gradedAnswer{unwrapAnswer(conclusion), unwrapAnswer(asideRows.ReplaceAllString(evidence, "")), unwrapAnswer(advice)}
 }
 

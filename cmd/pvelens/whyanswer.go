@@ -77,6 +77,11 @@ func (layout answerLayout) fitted(r *why.DiagnosisReport, zone *time.Location) a
 
 func (layout answerLayout) rows(r *why.DiagnosisReport, zone *time.Location) int {
 	trial := page{Terminal: show.Terminal{Width: answerColumns, Zone: zone}}
+	if r.Conclusion.Next.IsRescue() { // which is shown whole, and displaces no evidence
+		withoutRescue := *r
+		withoutRescue.Conclusion.Next = nil
+		r = &withoutRescue
+	}
 	trial.conclusion(r, layout)
 	trial.answerFooter(r, layout)
 	return screenRows(trial.String())
@@ -129,7 +134,7 @@ func (s *page) conclusion(r *why.DiagnosisReport, layout answerLayout) {
 	}
 	s.WriteString(show.If(!layout.compact, "\n"))
 	s.Hang(&s.Builder, show.Bold, "Next:", nextColumn, s.Local(show.Join(" ", c.Next.Advice, c.Next.Precondition)))
-	if layout.commands {
+	if layout.commands || c.Next.IsRescue() {
 		s.remedy(nextColumn, &judge.Remedy{Commands: c.Next.Commands})
 	}
 }

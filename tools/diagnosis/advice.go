@@ -31,9 +31,12 @@ func (r Result) next(f Facts) *judge.Remedy {
 	} else if r.Fault == nil && r.Error == nil && r.Outage != nil {
 		next.Advice += " Also read what was changed."
 	}
-	if r.Change.isReadByCompose() {
-		next.Advice += " A change to its Compose file needs docker compose up -d, " +
-			"which may not give the same stack without your usual -f, --env-file and variables."
+	if applying := r.Change.Applying; applying != nil {
+		advice := next.Advice + " " + applying.Advice
+		if applying.IsRescue() {
+			next = new(*applying)
+		}
+		next.Advice = advice
 	}
 	return next
 }

@@ -7,6 +7,8 @@ import (
 
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/recent"
+	"pvelens/tools/judge"
+	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/logtext"
 )
@@ -80,6 +82,8 @@ type Change struct {
 	Machine *locate.Machine
 	recent.Lead
 	Tie Tie
+	// Applying says how a change to a file that only Compose reads takes effect. It is nil for other changes.
+	Applying *judge.Remedy
 }
 
 // Cite gives the time and the text of a change, and its machine unless that is the one which is spoken of.
@@ -96,15 +100,22 @@ func (c Change) IsSame(other Change) bool {
 	return isSameThing && c.Kind == other.Kind && c.At.Equal(other.At)
 }
 
-// isReadByCompose reports whether the change is to a file that only Compose reads, so that no restart applies it.
-func (c Change) isReadByCompose() bool {
-	return c.Machine != nil && slices.ContainsFunc(c.Machine.Services, func(s services.Service) bool {
+// ComposeReaders returns the containers that were made from the changed file, if only Compose reads it.
+// No restart applies such a change.
+func (c Change) ComposeReaders() (readers []model.Container) {
+	if c.Machine == nil {
+		return nil
+	}
+	for _, s := range c.Machine.Services {
 		own := s.Container
 		if s.Kind != services.Docker || own == nil {
-			return false
+			continue
 		}
-		return slices.Contains(own.ConfigFiles, c.Path) || c.Path == path.Join(own.WorkingDir, ".env")
-	})
+		if slices.Contains(own.ConfigFiles, c.Path) || c.Path == path.Join(own.WorkingDir, ".env") {
+			readers = append(readers, *own)
+		}
+	}
+	return readers
 }
 
 // A Tie says how a change is related to the trouble.

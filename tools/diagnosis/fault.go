@@ -57,6 +57,8 @@ type Fault struct {
 	// Problem is set if a finding describes it. Its remedy applies unless Next is set.
 	Problem *judge.RootCause
 	Next    string
+	// Guarded is the whole remedy of Next, if that recreates containers. It can have their rescue.
+	Guarded *judge.Remedy
 	// Route is the key that a finding about its route would have.
 	Route string
 	// Obstacle is set if it keeps a connection from being made.
@@ -179,6 +181,9 @@ func (b Fault) couldNotStart() bool {
 
 // Remedy has the commands of the fault's finding, unless the path gave other advice.
 func (b Fault) Remedy() *judge.Remedy {
+	if b.Guarded != nil {
+		return b.Guarded
+	}
 	if c := b.Problem; c != nil && b.Next == "" {
 		return c.Remedy
 	}

@@ -139,7 +139,7 @@ func (a *Answer) IsHealthy() bool { return a.Kind == OK || a.Kind == Suspect }
 // Brief drops what the path, the logs and the findings of a diagnosis repeat.
 func (a *Answer) Brief() {
 	a.Quotes, a.Probes, a.Fine = nil, nil, ""
-	if a.Next != nil {
+	if a.Next != nil && !a.Next.IsRescue() {
 		a.Next = diagnosis.Advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
 	}
 }

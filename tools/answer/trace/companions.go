@@ -166,5 +166,6 @@ func (w *walk) separated(client, server locate.Target) *observation {
 		stage: impact.Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
 		text: clause.String(), clause: clause,
 		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: attachment(a) + "; " + attachment(b)}}, next: "Attach both containers to one network.",
+		replaces: containersOf(a, b),
 	}
 }

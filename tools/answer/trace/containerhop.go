@@ -107,11 +107,13 @@ func (c containerHop) noCommonNetwork() *mismatch {
 	found := &mismatch{
 		stage: impact.Network, at: *c.server, evidence: attachment(from) + "; " + attachment(to),
 		clause: fmt.Sprintf("%s shares no network with %s", c.Proxy, locate.Label(*c.server)), next: "Attach both containers to one network.",
+		replaces: containersOf(from, to),
 		doubtful: c.machine.OwnAddress(to).IsValid() && c.Upstream.Address().IsValid(), // the LAN may lead there
 	}
 	if left := c.past.leaving(networksOf(from)); left != nil {
 		found.clause = fmt.Sprintf("%s left the network %s, and now shares none with %s", c.serverName(), show.ID(left.From), c.proxyName())
 		found.next = "Attach it to " + show.ID(left.From) + " again."
+		found.replaces = containersOf(to)
 	}
 	return found
 }
@@ -127,7 +129,7 @@ func (c containerHop) strayNetwork() *mismatch {
 	return &mismatch{
 		stage: impact.Proxy, at: *c.server, doubtful: true, produces: symptom.NoReply, evidence: attachment(from) + "; " + attachment(to),
 		clause: fmt.Sprintf("%s may use the address of %s on the network %s, which it cannot reach", c.Proxy, locate.Label(*c.server), show.ID(others[0])),
-		next:   "Give the container the label traefik.docker.network=" + show.ID(common[0]) + ", and recreate it.",
+		next:   "Give the container the label traefik.docker.network=" + show.ID(common[0]) + ", and recreate it.", replaces: containersOf(*c.server),
 	}
 }
 
@@ -148,7 +150,7 @@ func (c containerHop) unresolvedName() *mismatch {
 		return &mismatch{
 			stage: impact.Network, at: *c.server, doubtful: true, // they may be linked
 			clause: fmt.Sprintf("%s shares only Docker's default network with %s, and that resolves no names", c.Proxy, locate.Label(*c.server)),
-			next:   "Create a network, and attach both containers to it.",
+			next:   "Create a network, and attach both containers to it.", replaces: containersOf(c.proxy, *c.server),
 		}
 	}
 	return nil
@@ -213,10 +215,10 @@ func (c containerHop) closedPort() *mismatch {
 		return &mismatch{
 			stage: impact.Proxy, at: *c.server, doubtful: sockets == nil,
 			clause: fmt.Sprintf("%s sends requests to the published port %d of %s, which is port %d inside their network", c.Proxy, number, locate.Label(*c.server), inner),
-			next:   fmt.Sprintf("Change the port to %d in %s.", inner, c.setting()),
+			next:   fmt.Sprintf("Change the port to %d in %s.", inner, c.setting()), replaces: labelled(c.Hop),
 		}
 	}
-	return innerPort{c.machine, *c.server, c.past, number, c.proxyName(), c.setting()}.mismatch()
+	return innerPort{c.machine, *c.server, c.past, number, c.proxyName(), c.setting(), labelled(c.Hop)}.mismatch()
 }
 
 // closedOnLAN compares a route with the sockets of a container that has its address.
@@ -224,7 +226,7 @@ func (c containerHop) closedOnLAN() *mismatch {
 	if c.server == nil || c.server.LANAddress != c.Upstream.Address() {
 		return nil
 	}
-	found := innerPort{c.machine, *c.server, c.past, c.Upstream.Port, c.Proxy.String(), c.setting()}.mismatch()
+	found := innerPort{c.machine, *c.server, c.past, c.Upstream.Port, c.Proxy.String(), c.setting(), labelled(c.Hop)}.mismatch()
 	if found != nil {
 		found.machine = c.machine
 	}

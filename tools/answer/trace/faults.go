@@ -19,6 +19,7 @@ func (o *observation) fault() diagnosis.Fault {
 		Target: origin.culprit(), Relation: diagnosis.Itself, Stage: origin.stage, Role: show.Either(origin.symptom, diagnosis.Symptom, diagnosis.Cause),
 		Clause: origin.located(), Brief: origin.brief, Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
 	}
+	f.Guarded = origin.guarded
 	f.AboutDNS, f.Marginal, f.Outgoing, f.OnlySlows = o.aboutDNS, o.marginal, o.outgoing, origin.onlySlows
 	f.Follows, f.Client, f.Route, f.Obstacle, f.Accepted = o.follows, o.client, origin.route, origin.obstacle, origin.accepted
 	f.Standing, f.DeadPort, f.IsTakenDown = origin.standing, o.deadPort, o.takenDown != ""

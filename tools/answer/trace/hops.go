@@ -39,6 +39,7 @@ func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 	o := observation{
 		stage: stage, state: Broken, target: client,
 		text: found.Clause, clause: phrase.Whole(found.Clause), detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
+		replaces: found.Replaces,
 	}
 	if found.Doubtful {
 		o.state = Suspect

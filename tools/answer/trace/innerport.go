@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
@@ -19,6 +20,8 @@ type innerPort struct {
 	number  uint16
 	// sender names what sends them, and setting the place where its port is changed.
 	sender, setting string
+	// setIn holds the containers that a change of that setting would recreate.
+	setIn []model.Container
 }
 
 // mismatch is nil unless the container's sockets show that it does not offer the port. If it declares that
@@ -32,7 +35,7 @@ func (p innerPort) mismatch() *mismatch {
 		listens := p.past.introduce(p.past.closing(normal.LoopbackOnly, p.number), "listens", "now listens") + " only on " + endpoint(*confined)
 		return &mismatch{
 			stage: impact.Port, at: p.server, clause: fmt.Sprintf("%s %s inside it, which %s cannot reach", name, listens, p.sender),
-			next: "Have it listen on 0.0.0.0, then recreate the container.",
+			next: "Have it listen on 0.0.0.0, then recreate the container.", replaces: containersOf(p.server),
 		}
 	}
 	open := show.Only(p.server.Sockets.Listening, func(p services.Port) bool { return p.IsExposed() && p.Protocol == procfs.TCP })
@@ -49,8 +52,13 @@ func (p innerPort) mismatch() *mismatch {
 		}
 	}
 	listens, sends := p.past.introduce(change, "listens", "now listens")+" on "+numbers(open), show.Either(change == nil, "sends", "still sends")
-	return &mismatch{
+	found := &mismatch{
 		stage: impact.Proxy, at: p.server, clause: fmt.Sprintf("%s %s, but %s %s requests to port %d", name, listens, p.sender, sends, p.number),
-		next: "Change the port in " + p.setting + show.If(p.past.hasNewImage(change), ", or go back to the previous image") + ".",
+		next: "Change the port in " + p.setting + ".", replaces: p.setIn,
 	}
+	if p.past.hasNewImage(change) {
+		found.next = "Change the port in " + p.setting + ", or go back to the previous image."
+		found.replaces = containersOf(p.server, p.machine.NetworkOwner(p.server))
+	}
+	return found
 }

@@ -73,7 +73,8 @@ func (w *walk) checkNamesakes() {
 				show.ID(name), show.ID(client.Name), show.ID(rival.Name), show.ID(namingNetworks(m, client, rival)[0]))
 			w.add(observation{
 				stage: impact.Dependency, state: Suspect, outgoing: true, produces: symptom.AnyFailure, text: clause, clause: phrase.Whole(clause),
-				next: "Take " + show.ID(rival.Name) + " off that network, or rename its service. Then restart " + show.ID(client.Name) + ".",
+				next:     "Take " + show.ID(rival.Name) + " off that network, or rename its service. Then restart " + show.ID(client.Name) + ".",
+				replaces: containersOf(rival),
 			})
 		}
 	}

@@ -204,7 +204,7 @@ func (w *walk) checkTakenPorts() {
 				w.add(observation{
 					stage: impact.Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt, produces: symptom.AnyFailure,
 					clause: phrase.Whole(fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s))),
-					next:   "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".",
+					next:   "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".", replaces: containersOf(*holder),
 				})
 				break
 			}
@@ -236,6 +236,7 @@ func (w *walk) judgePort(s services.Service, p services.Port) observation {
 	}
 	if locate.IsContainer(s) {
 		o.next = "Check the address on which the port is published, then recreate the container."
+		o.replaces = containersOf(s)
 	}
 	asked := w.target.Address
 	fromItself := w.client != nil && w.client.Client.Subject == m.Subject

@@ -65,17 +65,18 @@ func (w *walk) checkPublished(s services.Service, port services.Port) bool {
 	if behind := m.Behind(s, port); len(behind) == 1 {
 		server = behind[0]
 	}
-	p := publishedPort{innerPort{m, server, w.world.pastOf(m, &server), s.InnerPort(port.Number), "its port mapping", "that mapping"}, s, port.Number}
+	p := publishedPort{innerPort{m, server, w.world.pastOf(m, &server), s.InnerPort(port.Number), "its port mapping", "that mapping", containersOf(s, server)}, s, port.Number}
 	found := p.mismatch()
 	if found == nil {
 		return false
 	}
-	o := observation{stage: impact.Port, state: Suspect, symptom: found.symptom, clause: phrase.Whole(found.clause), next: found.next}
+	o := observation{stage: impact.Port, state: Suspect, symptom: found.symptom, clause: phrase.Whole(found.clause), next: found.next, replaces: found.replaces}
 	if !isOnPath || p.isMisdirected() {
 		o.clause = w.about(server, p.deadEnd())
 	}
 	if p.isMisdirected() {
 		o.symptom, o.next = false, fmt.Sprintf("Publish it as %d:%[1]d and recreate %s, or have its program listen on port %d.", p.outer, locate.Label(s), p.number)
+		o.replaces = p.setIn
 	} else if o.symptom {
 		o.brief = w.about(server, "runs, but does not listen behind its published port")
 	}
@@ -90,6 +91,7 @@ func (w *walk) checkPublished(s services.Service, port services.Port) bool {
 		o.deadPort = diagnosis.LostPort
 	case w.isNew(s):
 		o.next = "If that port is needed, compare its mapping with the settings of the program."
+		o.replaces = nil
 	default:
 		o.deadPort = diagnosis.UnusedPort
 	}

@@ -137,7 +137,7 @@ func (w *walk) addLostSource(s services.Service, mount parse.ContainerMount, sta
 	w.add(observation{
 		stage: impact.Mounts, state: Suspect, lostSource: true, produces: symptom.NoService | symptom.ClientError, clause: w.about(s, predicate),
 		detail: "At a start, Docker creates an empty directory in place of a missing source.",
-		next:   "If its data was moved, move it back, or recreate the container from the new place.",
+		next:   "If its data was moved, move it back, or recreate the container from the new place.", replaces: containersOf(s),
 	})
 }
 

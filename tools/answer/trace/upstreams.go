@@ -27,6 +27,8 @@ type mismatch struct {
 	machine *locate.Machine
 	// evidence is a clause beside the route itself, or "".
 	clause, evidence, next string
+	// replaces holds the containers that following next would recreate.
+	replaces []model.Container
 	// hop is the one to the upstream, and produces a failed connection, unless they are set.
 	hop      diagnosis.HopKind
 	produces symptom.Set
@@ -51,7 +53,7 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 	o := observation{
 		stage: found.stage, state: show.Either(w.subject.Failing && !found.doubtful, Broken, Suspect),
 		target: locate.Target{Machine: cmp.Or(found.machine, h.Proxy.Machine), Services: []services.Service{found.at}},
-		text:   found.clause, clause: phrase.Whole(found.clause), next: found.next,
+		text:   found.clause, clause: phrase.Whole(found.clause), next: found.next, replaces: found.replaces,
 		hop: cmp.Or(found.hop, show.Either(found.symptom, diagnosis.ServerHop, diagnosis.UpstreamHop)), produces: cmp.Or(found.produces, symptom.NoConnection),
 		symptom: found.symptom, follows: found.symptom && w.has(impact.Service, Broken),
 	}
@@ -65,6 +67,7 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 	w.seen = slices.DeleteFunc(w.seen, func(seen observation) bool {
 		return seen.stage == impact.Port && o.stage == impact.Port && seen.state == OK
 	})
+	w.guardAdvice(&o)
 	w.seen = append(w.seen, o)
 	return true
 }
@@ -74,8 +77,9 @@ func discardedRouter(h locate.Hop) *mismatch {
 	if c == nil {
 		return nil
 	}
+	rivals := show.Only(h.Proxy.Machine.Services, func(s services.Service) bool { return slices.Contains(c.Containers, s.Name) })
 	return &mismatch{
-		stage: impact.Proxy, at: h.Proxy.Services[0], hop: diagnosis.ProxyHop, produces: symptom.NotFound,
+		stage: impact.Proxy, at: h.Proxy.Services[0], hop: diagnosis.ProxyHop, produces: symptom.NotFound, replaces: containersOf(rivals...),
 		clause: fmt.Sprintf("%s discards the router %s, which the labels of %s define differently", h.Proxy, show.ID(c.Router), show.Few(show.IDs(c.Containers))),
 		next:   "Give each container's router a name of its own, then recreate the container.",
 	}
@@ -94,7 +98,7 @@ func outdatedRule(h locate.Hop) *mismatch {
 	return &mismatch{
 		stage: impact.Proxy, at: proxy, hop: diagnosis.ProxyHop, produces: symptom.NotFound, doubtful: true, needsNoFailure: true,
 		clause: fmt.Sprintf("the rule of the router %s has several values in one matcher, which Traefik 3 rejects by default", show.ID(router.Name)),
-		next:   "Give each matcher one value, and join the matchers with ||.",
+		next:   "Give each matcher one value, and join the matchers with ||.", replaces: labelled(h),
 	}
 }
 
@@ -121,7 +125,7 @@ func loopbackOfHost(h locate.Hop, server locate.Target) *mismatch {
 		return nil
 	}
 	return &mismatch{
-		stage: impact.Port, at: *s,
+		stage: impact.Port, at: *s, replaces: containersOf(*s),
 		clause: fmt.Sprintf("%s %s only on %s, but %s sends requests to %s", server, show.Either(p.Published, "is published", "listens"), endpoint(*p), locate.Label(h.Proxy.Services[0]), u),
 		next: show.Either(p.Published, "Publish the port on an address that the proxy can reach, then recreate the container.",
 			"Have it listen on an address that the proxy can reach, then restart it."),

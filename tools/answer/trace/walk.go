@@ -103,6 +103,10 @@ type observation struct {
 	text   string // a clause
 	detail string // sentences that explain it
 	next   string
+	// replaces holds the containers that following next would recreate. guarded is then set when the
+	// observation is added, and next becomes its advice.
+	replaces []model.Container
+	guarded  *judge.Remedy
 	// finding is set if text is its summary, and elsewhere names its subject if that is not the target's machine.
 	finding   *judge.Finding
 	elsewhere string
@@ -245,6 +249,7 @@ func (w *walk) add(o observation) {
 	if o.text == "" {
 		o.text, o.isLocal = o.clause.Local().String(), true
 	}
+	w.guardAdvice(o.origin())
 	w.seen = append(w.seen, o)
 }
 

@@ -26,6 +26,8 @@ type World struct {
 	Session   *session.Session
 	Inv       *inventory.Inventory
 	Directory *locate.Directory
+	// Judge builds the commands of advice. It is zero for a caller that shows none.
+	Judge judge.Judge
 	// Effort limits what is read of a connection.
 	Effort hop.State
 	// failingContainers holds, for each machine, the containers whose sites are down.

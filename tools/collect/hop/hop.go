@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/collect/lxc"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
+	"pvelens/tools/model"
 	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
@@ -75,6 +76,8 @@ type Obstacle struct {
 	// Change is the change of address that explains it, or "".
 	Change string
 	Next   string
+	// Replaces holds the containers that following Next may recreate.
+	Replaces []model.Container
 }
 
 // A Verdict is the result of [Judge].

@@ -89,6 +89,7 @@ func (in *inspection) misrouted(from, to end, traffic string) *Obstacle {
 			from.Who, traffic, to, show.Either(name == "", "a "+kind, "the "+kind+" "+show.ID(name)))
 		o.Evidence = fmt.Sprintf("%s → %s in %s", route.network, show.ID(show.Clean(route.Interface)), from.Who)
 		o.Next = "Remove that network, or recreate it with a subnet that the LAN does not use."
+		o.Replaces = from.containersOn(name)
 	case from.network.Unanswered(route.Gateway):
 		o.Clause = fmt.Sprintf("%s sends its %s to %s through the gateway %s, which does not answer", from.Who, traffic, to.Who, route.Gateway)
 		o.Doubtful = in.State == Works
@@ -108,6 +109,17 @@ func (e end) bridgeNetwork(subnet netip.Prefix) string {
 		}
 	}
 	return ""
+}
+
+// containersOn returns the containers on a network, or all if its name is not known.
+func (e end) containersOn(network string) (containers []model.Container) {
+	for _, s := range e.Services {
+		isMember := func(n parse.ContainerNetwork) bool { return n.Name == network }
+		if s.Container != nil && (network == "" || slices.ContainsFunc(s.Container.Networks, isMember)) {
+			containers = append(containers, *s.Container)
+		}
+	}
+	return containers
 }
 
 // link tests two guests of one subnet. An unanswered ARP request alone may date from a reboot.

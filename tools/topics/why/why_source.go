@@ -20,7 +20,8 @@ type TraceSource struct{ trace.World }
 // NewTraceSource returns a source that runs a machine's checks when a trace asks for them.
 func NewTraceSource(s *session.Session, inv *inventory.Inventory, directory *locate.Directory) *TraceSource {
 	w := &TraceSource{trace.World{
-		Session: s, Inv: inv, Directory: directory, Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
+		Session: s, Inv: inv, Directory: directory, Judge: toolkit.JudgeOf(s),
+		Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
 			return examine(storages.ForService(s), inv, m)
 		},
