@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/parse/logtext"
+	"pvelens/tools/show"
 )
 
 // next advises a repair only for a proven cause. Otherwise it says where to look, and never to undo a change.
@@ -32,13 +33,19 @@ func (r Result) next(f Facts) *judge.Remedy {
 		next.Advice += " Also read what was changed."
 	}
 	if applying := r.Change.Applying; applying != nil {
-		advice := next.Advice + " " + applying.Advice
-		if applying.IsRescue() {
-			next = new(*applying)
-		}
-		next.Advice = advice
+		next = withStep(*next, *applying)
 	}
 	return next
+}
+
+// withStep appends a step to a remedy. A rescue replaces its commands, and its condition becomes advice.
+func withStep(first, step judge.Remedy) *judge.Remedy {
+	if !step.IsRescue() {
+		first.Advice = show.Join(" ", first.Advice, step.Advice)
+		return &first
+	}
+	step.Advice = show.Join(" ", first.Advice, first.Precondition, step.Advice)
+	return &step
 }
 
 func (r Result) whereToLook() *judge.Remedy {

@@ -65,7 +65,7 @@ func labelled(h locate.Hop) []model.Container {
 // AdviseOnApplying says how the changes to Compose files that came just before a failure take effect.
 func (w *World) AdviseOnApplying(changes []diagnosis.Change) {
 	const (
-		step  = "A restart does not apply a change to its Compose file."
+		step  = "A change to its Compose file takes effect only in new containers."
 		howTo = "That needs docker compose up -d, with your usual -f, --env-file and variables."
 	)
 	for i, change := range changes {
