@@ -57,6 +57,8 @@ type Fault struct {
 	// Problem is set if a finding describes it. Its remedy applies unless Next is set.
 	Problem *judge.RootCause
 	Next    string
+	// Replaces is the container that following Next would recreate, for a fault that its log shows. It can be nil.
+	Replaces *model.Container
 	// Guarded is the whole remedy of Next, if that recreates containers. It can have their rescue.
 	Guarded *judge.Remedy
 	// Route is the key that a finding about its route would have.

@@ -138,6 +138,7 @@ func (o *Outage) orAbsence(found *Fault, subject locate.Target) *Fault {
 	}
 	if absent.Problem == nil && absent.Role == Symptom && absent.Relation != Needed {
 		absent.Clause, absent.Brief, absent.Next = o.absence(), phrase.Clause{}, "Restore or start what is missing."
+		absent.Guarded = nil
 		absent.IsAbsence = true
 	}
 	return &absent

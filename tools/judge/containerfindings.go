@@ -418,6 +418,7 @@ func hookRemedy(hook model.Container) Remedy {
 	return Remedy{
 		Advice:   "Check the hook's log. After a repair, start the stack with Compose, because docker start would skip the hook.",
 		Commands: []Command{inGuest("docker", "logs", "--tail", "50", operand(hook.Name))},
+		replaces: true,
 	}
 }
 

@@ -126,6 +126,7 @@ func (s *selection) matchReadOnlyMount(c candidate) *diagnosis.Match {
 			c.who().Does("writes to "+point+", which is mounted read-only"),
 			"Make that mount writable, or have "+c.name()+" write elsewhere.",
 		)
+		found.Fault.Replaces = c.service().Container
 		return found
 	}
 	for _, file := range c.Paths {

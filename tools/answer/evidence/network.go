@@ -85,6 +85,7 @@ func (c candidate) matchFormerAddress(m *locate.Machine, old netip.Addr) *diagno
 			c.who().Does(fmt.Sprintf("still uses %s, an address that %s no longer has", old, m.Who)),
 			"Correct the address where it is configured, or give "+m.Who+" its old one.",
 		)
+		found.Fault.Replaces = c.service().Container
 	}
 	return found
 }

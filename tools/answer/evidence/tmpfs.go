@@ -50,6 +50,7 @@ func (s *selection) matchTmpfs(c candidate) *diagnosis.Match {
 			c.who().Does("has run out of space in "+point+", which is a tmpfs"),
 			"Free space in "+point+", or give that tmpfs a larger size.",
 		)
+		found.Fault.Replaces = container
 		found.InFault = true
 		return found
 	}

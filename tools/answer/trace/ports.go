@@ -170,6 +170,7 @@ func (w *walk) checkClosedPorts(s services.Service, now *services.Service) {
 			if opened := newPorts(now, *earlier, p); !isDown && len(opened) > 0 {
 				o.clause = w.about(s, fmt.Sprintf("listens on %s instead of %d", numbers(opened), p.Number))
 				o.symptom, o.lastWorked, o.next = false, earlier.LastSeen, "Change the port back, or point its clients at the new one."
+				o.replaces = containersOf(s)
 			} else if !isDown && slices.Contains(w.reported, report{unit: s.Unit}) {
 				continue
 			}

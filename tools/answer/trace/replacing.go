@@ -62,15 +62,21 @@ func labelled(h locate.Hop) []model.Container {
 	return containersOf(*server)
 }
 
-// AdviseOnApplying says how the changes to Compose files that came just before a failure take effect.
-func (w *World) AdviseOnApplying(changes []diagnosis.Change) {
+// GuardClues guards the advice that follows from logs and changes, where it recreates containers.
+func (w *World) GuardClues(clues diagnosis.Clues) {
 	const (
 		step  = "A change to its Compose file takes effect only in new containers."
 		howTo = "That needs docker compose up -d, with your usual -f, --env-file and variables."
 	)
-	for i, change := range changes {
+	for i, change := range clues.Changes {
 		if readers := change.ComposeReaders(); readers != nil && change.Tie >= diagnosis.OwnJustBefore {
-			changes[i].Applying = w.Replacing(step, howTo, readers)
+			clues.Changes[i].Applying = w.Replacing(step, howTo, readers)
+		}
+	}
+	for _, match := range clues.Matches {
+		if f := match.Fault; f != nil && f.Replaces != nil && f.Guarded == nil {
+			f.Guarded = w.Replacing(f.Next, "", []model.Container{*f.Replaces})
+			f.Next = f.Guarded.Advice
 		}
 	}
 }

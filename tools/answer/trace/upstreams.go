@@ -167,13 +167,13 @@ func wrongScheme(h locate.Hop, server locate.Target) *mismatch {
 		return &mismatch{
 			stage: impact.Proxy, at: s, machine: h.Next, produces: symptom.BadRequest | symptom.Loop | symptom.Garbled,
 			clause: fmt.Sprintf("%s sends plain HTTP to port %d of %s, which expects HTTPS", h.Proxy, u.Port, server),
-			next:   "Change the scheme of the upstream to https.",
+			next:   "Change the scheme of the upstream to https.", replaces: labelled(h),
 		}
 	}
 	return &mismatch{
 		stage: impact.Proxy, at: s, machine: h.Next, doubtful: true,
 		clause: fmt.Sprintf("%s uses HTTPS for port %d of %s, which speaks plain HTTP by default", h.Proxy, u.Port, server),
-		next:   "Unless that port has a certificate, change the scheme of the upstream to http.",
+		next:   "Unless that port has a certificate, change the scheme of the upstream to http.", replaces: labelled(h),
 	}
 }
 

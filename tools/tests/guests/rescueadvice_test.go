@@ -61,3 +61,28 @@ func TestAScriptIsNotRunOverADatabaseInItsGuest(t *testing.T) {
 		}
 	}
 }
+
+func TestAStepThatFollowsFromALogOrAnEditRescuesADatabaseFirst(t *testing.T) {
+	t.Parallel()
+	for step, fault := range map[string]func(*harness.DockerGuest){
+		"Make that mount writable": func(g *harness.DockerGuest) {
+			g.Wiki().Inspected = map[string]any{"mounts": []map[string]any{{"type": "bind", "src": "/opt/wiki/uploads", "dst": "/uploads", "rw": false}}}
+			g.LogErrors("wiki", "open /uploads/a.png: read-only file system")
+		},
+		"A change to its Compose file": func(g *harness.DockerGuest) {
+			g.Wiki().ComposeFile = "/opt/wiki/compose.yaml"
+			g.Wiki().Inspected = map[string]any{"created": "2026-11-29T15:55:30Z", "started": "2026-11-29T15:55:30Z"}
+			g.Entries[harness.GuestChanges] += "5m /opt/wiki/compose.yaml\n"
+			g.LogErrors("wiki", "the page cannot be rendered")
+		},
+	} {
+		g := harness.WithEvidence(harness.BehindNginx(), "")
+		g.Response = "500"
+		g.Entries[harness.EvidenceDir+"guest-103-apps.txt"] = "database wiki /app/data/db.sqlite3\n"
+		fault(g)
+		next := g.Why(t).Conclusion.Next
+		if !next.IsRescue() || !strings.Contains(next.Advice, "After the rescue: "+step) || strings.Contains(next.String(), "compose up") {
+			t.Errorf("%s: got %s", step, next)
+		}
+	}
+}

@@ -40,7 +40,7 @@ func (r *DiagnosisReport) addEvidence(w *TraceSource, t locate.Target, outcome t
 	}
 	found := r.selectEvidence(w.Session, facts)
 	if !found.Untroubled {
-		w.AdviseOnApplying(found.Changes)
+		w.GuardClues(found.Clues)
 	}
 	if len(facts.Histories) > 0 {
 		r.addChanges(w.Session, facts.Histories[0], found.Leads)
