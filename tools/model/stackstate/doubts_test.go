@@ -133,6 +133,32 @@ func TestAnUnreadValueOfAFileThatNeverRan(t *testing.T) {
 	}
 }
 
+func TestAFileThatNeverRanMayGetItsPortFromAnotherEnvFile(t *testing.T) {
+	const file = "/opt/new/app/compose.yaml"
+	for env, c := range map[string]struct{ isCounted, castsDoubt bool }{
+		"/opt/new/app/stack.env":      {true, true},
+		"/opt/global.env":             {true, true},
+		"/opt/new/.env":               {true, true},
+		"/opt/new/app/.env.example":   {true, false},
+		"/opt/new/app/config/app.env": {false, false},
+		"/opt/other/.env":             {false, false},
+	} {
+		for _, hasDefault := range []bool{false, true} {
+			m := newShop()
+			own := m.write(file, service("web", "nginx"))
+			own.Ports.Coverage = stackfiles.PartlyRead
+			own.NeedsVariables = !hasDefault
+			m.put(env)
+			f := m.facts()
+			n := f.Naming(f.Stacks())
+			isCounted := slices.ContainsFunc(n.Files, func(f stackfiles.File) bool { return f.Path == env })
+			if isCounted != c.isCounted || (n.PortDoubt.File == file) != (c.castsDoubt && !hasDefault) {
+				t.Errorf("%s, with a default: %t; counted: %t, %+v", env, hasDefault, isCounted, n.PortDoubt)
+			}
+		}
+	}
+}
+
 func TestRecreatingIsAdvisedOnlyWhereItHelps(t *testing.T) {
 	for _, coverage := range []stackfiles.Coverage{stackfiles.PartlyRead, stackfiles.Unfiltered} {
 		m := newUsualShop()
