@@ -67,6 +67,9 @@ func (c UnknownCause) reason(file string) string {
 	case UnknownByInputs:
 		return "which further files " + file + " uses could not be read"
 	case UnknownByTime:
+		if file == "" {
+			return "a container was made at a time that is still in the future"
+		}
 		return "the time of " + file + " is unset or in the future"
 	case UnknownByTouch:
 		return file + " has an old time, but was replaced or given an owner or mode after the containers were made"

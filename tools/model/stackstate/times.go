@@ -14,7 +14,12 @@ const clockSkew = 5 * time.Minute
 func byCreation(a, b model.Container) int { return createdAt(a).Compare(createdAt(b)) }
 
 // isDated reports whether Compose is known to have read the files when it made a container.
-func (f Facts) isDated(c model.Container) bool { return !createdAt(c).IsZero() && !f.isCopy(c) }
+func (f Facts) isDated(c model.Container) bool {
+	return !createdAt(c).IsZero() && !f.isFromFuture(c) && !f.isCopy(c)
+}
+
+// isFromFuture is true of a container that was made while the clock was ahead. A later edit can look older.
+func (f Facts) isFromFuture(c model.Container) bool { return createdAt(c).After(f.Now.Add(clockSkew)) }
 
 func (f Facts) hasUsableTime(in input) bool {
 	return in.IsDated() && !in.ModifiedAt.After(f.Now.Add(clockSkew))
@@ -52,6 +57,8 @@ func (c *comparison) compareTimes(inputs []input, beside []model.Container) {
 		switch {
 		case c.isCopy(m):
 			c.unknown(model.UnknownByCopy, "")
+		case c.isFromFuture(m):
+			c.unknown(model.UnknownByTime, "")
 		case lastEdit(inputs).After(createdAt(m)):
 			c.unknown(model.UnknownAfterRun, "")
 		}

@@ -101,6 +101,7 @@ func TestTimesDecide(t *testing.T) {
 		"a hidden directory":            {referTo(stackfiles.EnvFile, ".keys/db/a.env"), "outside_search " + dir + ".keys/db/a.env"},
 		"a symlink to nowhere":          {func(m *machine) { m.delete(envFile); m.files.Unsearched = []string{envFile} }, "behind_link_or_mount " + envFile},
 		"the future":                    {func(m *machine) { m.file(envFile).ModifiedAt = now.Add(time.Hour) }, "time_not_usable " + envFile},
+		"a container from the future":   {func(m *machine) { m.containers[0].Created = new(now.Add(2 * time.Hour)) }, "time_not_usable"},
 		"no time":                       {func(m *machine) { m.file(envFile).ModifiedAt = time.Unix(1, 0) }, "time_not_usable " + envFile},
 		"no search":                     {func(m *machine) { m.files = stackfiles.Machine{} }, "not_searched"},
 
