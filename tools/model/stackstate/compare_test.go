@@ -179,7 +179,7 @@ func TestWhatFilesClaim(t *testing.T) {
 		"an unused override": {func(m *machine) { m.write(overrideFile, service("web", "", tcp(9000, 80))) }, "9000 not_applied"},
 		"a deleted file":     {func(m *machine) { m.delete(shopFile) }, ""},
 		"removed":            {func(m *machine) { m.down("shop") }, "8080 removed"},
-		"removed and edited": {func(m *machine) { m.down("shop"); m.web().Ports.Value[0].Published = 8081 }, "8080 removed, 8081 removed"},
+		"removed and edited": {func(m *machine) { m.down("shop"); m.web().Ports.Value[0].Published = 8081 }, "8081 removed"},
 		"only a container of compose run": {func(m *machine) {
 			m.down("shop")
 			m.run("shop", "db", "postgres:17", shopFile).Compose.OneOff = true

@@ -182,7 +182,22 @@ func imagesIn(images []stackfiles.Image) map[imagetags.Reference]bool {
 	return present
 }
 
-// removed describes a stack from its past and its files. Its ports are those that it had, if it was seen.
+// nextPorts returns the ports that a former container would get if its stack were brought up. Those are the
+// ones that it had, unless its files show all of them, and one has changed.
+func nextPorts(m Member, p stackfiles.Project) []model.ContainerPort {
+	service := serviceIn(p, m.Service)
+	if service == nil || p.HasInclude {
+		return m.Ports
+	}
+	areAllRead := service.Ports.IsKnown && len(service.DefaultPorts) == 0
+	inFiles := inRanges(show.Each(service.Ports.Value, portOf))
+	if !areAllRead || slices.Equal(mappings(inFiles), mappings(m.Ports)) {
+		return m.Ports
+	}
+	return inFiles
+}
+
+// removed describes a stack from its past and its files.
 func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	s := Stack{
 		Stack:   description.Stack{Name: seen.Name, State: model.StackRemoved, Ports: []string{}, Directory: seen.Directory},
@@ -192,15 +207,15 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	if !seen.LastSeen.IsZero() {
 		s.Removal.LastSeenAt = show.At(seen.LastSeen.Unix())
 	}
+	p := f.Files.Project(files...)
 	usesHost := false
 	for _, m := range seen.Members {
 		s.Images, s.Addresses = show.AppendOnce(s.Images, m.Image), append(s.Addresses, m.Addresses...)
-		for _, port := range m.Ports {
+		for _, port := range nextPorts(m, p) {
 			s.Ports, s.Claims = show.AppendOnce(s.Ports, port.OnHost()), append(s.Claims, Claim{Service: m.Service, Port: port, Reason: TakenDown})
 		}
 		usesHost = usesHost || m.HostNetwork
 	}
-	p := f.Files.Project(files...)
 	s.note(p.Services.Value)
 	for _, service := range p.Services.Value {
 		s.claim(service, f.found(files), TakenDown, func(model.ContainerPort) bool { return false })

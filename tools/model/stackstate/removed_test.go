@@ -147,6 +147,17 @@ func TestOnlyACertainPortOfAnUnseenStackExplainsAnOutage(t *testing.T) {
 	}
 }
 
+func TestARemovedStackHasThePortsOfItsFile(t *testing.T) {
+	for areAllRead, want := range map[bool]string{true: "8005 removed", false: "8080 removed, 8005 removed"} {
+		m := newShop()
+		m.down("shop")
+		m.web().Ports = stackfiles.Fact[[]stackfiles.Port]{Value: []stackfiles.Port{tcp(8005, 80)}, IsKnown: areAllRead}
+		if s := m.shop(); claimsOf(s) != want || s.Ports[0] != want[:4] {
+			t.Errorf("all ports were read: %t; got %q and %s", areAllRead, s.Ports, claimsOf(s))
+		}
+	}
+}
+
 func TestMemoryIsBoundedAndSurvivesJSON(t *testing.T) {
 	m := newShop()
 	for i := range 2 * mostRemoved {
