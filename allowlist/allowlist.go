@@ -259,7 +259,7 @@ var reportCommands = argv{
 
 	// What runs and listens, which also shows whether Docker may be asked.
 	"processes", "sockets", "host-programs",
-	"lxc-services", "lxc-automounts", "lxc-mount-tables", "lxc-programs",
+	"lxc-services", "lxc-mount-tables", "lxc-file-types", "lxc-programs",
 	"qemu-survey", "qemu-busybox-survey", "qemu-programs",
 
 	// Containers and stacks.

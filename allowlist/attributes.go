@@ -155,8 +155,7 @@ var (
 
 	// No path of the command is on an automount (autofs).
 	noNodeAutomount      = look{ids: argv{"mounts"}, shows: "files"}
-	noContainerAutomount = look{ids: argv{"lxc-automounts"}, shows: "files"}
-	noAutomountInBatch   = look{ids: argv{"lxc-mount-tables"}, shows: "files"}
+	noContainerAutomount = look{ids: argv{"lxc-mount-tables"}, shows: "files"}
 	noVMAutomount        = look{ids: vmSearches, shows: "files"}
 	noHostAutomount      = look{ids: argv{"host-services", "host-sockets", "mounts"}, shows: "files"}
 
@@ -167,3 +166,17 @@ var (
 	// The pool is imported and not suspended; ZFS commands hang on a suspended pool.
 	poolImported = look{ids: argv{"zpool-state"}, shows: "zfs"}
 )
+
+// readMountedFiles may open a regular file that is mounted over another, since that is how Docker
+// gives a container its configuration. No other command opens a mounted file; see mountedfiles.go.
+var readMountedFiles = argv{
+	"lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-config",
+	"lxc-dhcp-records", "lxc-dhcp-kea", "lxc-dhcp-adguard",
+}
+
+// kernelFilesystems may have files whose reading has an effect, such as /proc/kmsg.
+var kernelFilesystems = argv{
+	"proc", "sysfs", "devtmpfs", "devpts", "debugfs", "tracefs", "securityfs", "selinuxfs",
+	"configfs", "cgroup", "cgroup2", "bpf", "pstore", "efivarfs", "mqueue", "fusectl",
+	"binfmt_misc", "nsfs", "nfsd", "rpc_pipefs",
+}

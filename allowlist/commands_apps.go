@@ -4,6 +4,7 @@ package allowlist
 var appCommands = []Form{
 	{
 		// grep follows no symlink, and enters only directories named root, opt, usr and bin.
+		// It holds a whole text in memory, so logs, histories and dumps are left out.
 		ID:  "lxc-script-versions",
 		Why: "Versions that the community scripts have noted in containers",
 		Reveals: "Name and content of each dotfile and NAME_version.txt in /, /root, /opt, /usr and " +
@@ -11,7 +12,10 @@ var appCommands = []Form{
 		Argv: argv{
 			"/usr/bin/prlimit", "--as=268435456",
 			"/bin/grep", "-rasozP", "-m1", "--include=.[a-z0-9]*", "--include=*_version.txt",
-			"--include=update", "--exclude-dir=*[!trn/]", "--exclude-dir=*[!op]t",
+			"--include=update", "--exclude=.*history", "--exclude=.*[._-]log", "--exclude=.*.log.*",
+			"--exclude=.*-errors*", "--exclude=.*.out", "--exclude=.*.err", "--exclude=.*.sql",
+			"--exclude=.*.csv", "--exclude=.*.json*", "--exclude=.*.bak",
+			"--exclude-dir=*[!trn/]", "--exclude-dir=*[!op]t",
 			"--exclude-dir=*[!o][op]t", "--exclude-dir=*[!r]oot", "--exclude-dir=?*root",
 			"--exclude-dir=?*opt", "--exclude-dir=*[!s]r", "--exclude-dir=*[!u]sr",
 			"--exclude-dir=?*usr", "--exclude-dir=*[!i]n", "--exclude-dir=*[!b]in",
@@ -22,7 +26,7 @@ var appCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 13,
 		Limit: 10, Cap: mib, exits: files,
-		after: noAutomountInBatch, below: argv{"/root", "/opt", "/usr/bin"},
+		after: noContainerAutomount, below: argv{"/root", "/opt", "/usr/bin"},
 		output: filteredFiles,
 	},
 	{

@@ -179,7 +179,7 @@ var guestCommands = []Form{
 	},
 	{
 		ID:      "lxc-mount-tables",
-		Why:     "Shares, read-only filesystems and frozen containers",
+		Why:     "Shares, automounts, mounted files, read-only filesystems and frozen containers",
 		Reveals: "Mount points, their types and file server addresses; no sources",
 		Argv: argv{
 			"/bin/grep", "-rasnoE", "--include=mounts", "--include=cgroup.events",
@@ -192,8 +192,27 @@ var guestCommands = []Form{
 		output: filteredFiles,
 	},
 	{
-		// grep -r follows no symlink below its operand and skips devices and FIFOs, so a
-		// container cannot redirect it. The exclusions admit only directories named etc.
+		// The first -printf prints nothing, but makes find stat each entry: its directory has the
+		// type of the file below a mount. An automount has the size 0, and is not entered.
+		ID:  "lxc-file-types",
+		Why: "Devices and FIFOs that a container has mounted over a file, which must not be opened",
+		Reveals: "Names of the directories and special files in /, /etc, /opt, /root and the " +
+			"directories of proxies and DHCP servers; no regular files",
+		Argv: argv{
+			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "8", "-regextype", "posix-extended",
+			"-printf", "%.0s", "-type", "f", "-o", "-type", "l",
+			"-o", "-type", "d", "-not", "-size", "0", "-regex", filteredDirectories,
+			"-not", "-path", "/proc/*/root/*/*/*/*/*/*/*/*", "-printf", `%p:entered\0`,
+			"-o", "-printf", `%p:%y\0`, "-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 14,
+		Limit: 5, Cap: mib, exits: search,
+		output: report,
+	},
+	{
+		// grep -r follows no symlink below its operand and skips devices and FIFOs, unless they are
+		// mounted over a file; see mountedfiles.go. The exclusions admit only directories named etc.
 		// prlimit stops a file with an endless line from exhausting the node's memory.
 		ID:      "lxc-system-files",
 		Why:     "Expected shares and OS releases of containers",
@@ -353,19 +372,6 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
-		output: filteredFiles,
-	},
-	{
-		ID:      "lxc-automounts",
-		Why:     "Automounts that inspection must not trigger",
-		Reveals: "Automount points in the container",
-		Argv: argv{
-			"/bin/grep", "-hsoE", automountsPattern,
-			"/proc/{pid}/mounts", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
-		},
-
-		Role: PVE, Rights: Root, Effect: None,
-		Limit: 5, Cap: mib, exits: files,
 		output: filteredFiles,
 	},
 	{

@@ -15,7 +15,7 @@ import (
 
 // dataFiles are all files of the package except the few that hold its logic.
 var dataFiles = func() []string {
-	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "registry.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
+	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "mountedfiles.go", "registry.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
 	all, _ := filepath.Glob("*.go") // the pattern is valid
 	return slices.DeleteFunc(all, func(name string) bool {
 		return strings.HasSuffix(name, "_test.go") || slices.Contains(logic, name)
@@ -360,6 +360,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		}
 		if f.ID == "qemu-pool-state" || f.ID == "qemu-mount-devices" {
 			mounts = false // they open only the kernel's own files in /proc and /sys
+		}
+		if f.ID == "lxc-file-types" && slices.Contains(f.Argv, "-size") {
+			mounts = false // find enters no directory of the size 0, which an automount has
 		}
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted

@@ -13,8 +13,19 @@ const guestMountPattern = `^[[:space:]]*#` + // marks the line as a comment
 const guestFilesystemTypes = `ext[234]|xfs|btrfs|zfs|autofs|fuseblk|exfat|ntfs3|` +
 	`nfs4?|cifs|smb3|ceph|virtiofs|9p|fuse\.(sshfs|rclone|mergerfs|glusterfs|s3fs)`
 
-// guestStatePattern adds the line that cgroup.events has for a frozen container.
-const guestStatePattern = guestMountPattern + `|^frozen 1$`
+// guestStatePattern matches the same in a mount table, the target and type of every other mount,
+// and the line that cgroup.events has for a frozen container. It splits only at spaces, because a
+// guest could hide a target behind other white space in a source.
+const guestStatePattern = `^frozen 1$| /[^ ]* [^ ]+` +
+	`| /[^ ]* (` + guestFilesystemTypes + `) r[ow]| / [a-z0-9.]+ r[ow]` +
+	`|,addr=[0-9a-f.:]+|,ro\b|emergency_ro`
+
+// filteredDirectories are the usual ones among those that the filters of a container's files enter.
+const filteredDirectories = `/proc/[0-9]+/root(/|(/(etc|usr|local|var|lib|opt|root|data|work` +
+	`|conf|conf\.d|\.?configs?|configurations?|dynamic|rules|traefik|caddy|docker|containers` +
+	`|openresty|nginx|(http|default)\.d|sites|vhosts|custom|includes?|snippets|proxy_host` +
+	`|(site|proxy)-confs|sites-(enabled|available)` +
+	`|dnsmasq(\.d)?|pihole|hosts|misc|kea|AdGuardHome|adguardhome))+)`
 
 // guestSystemPattern adds the name and version of the distribution.
 const guestSystemPattern = guestMountPattern +

@@ -67,14 +67,19 @@ var homeReads = []homeRead{
 	{
 		commands:  []string{"lxc-script-versions"},
 		enters:    []string{"/root"},
-		opens:     []string{"/root/.bash_history", "/root/.env"},
+		opens:     []string{"/root/.env"},
 		hasNoSite: true,
-		does:      "It opens every dotfile directly in `/root`, and prints the name and content of those that hold [only a version](../../SECURITY.md#applications).",
+		does:      "It opens the dotfiles directly in `/root`, except those named like logs, histories and dumps, and prints the name and content of those that hold [only a version](../../SECURITY.md#applications).",
 	},
 	{
 		commands: []string{"host-database-files", "qemu-database-files"},
 		enters:   bothHomes,
 		does:     "They open no file. They print the path, size and time of files that are named like databases.",
+	},
+	{
+		commands: []string{"lxc-file-types"},
+		enters:   []string{"/root"},
+		does:     "It opens no file. It prints the names of the directories and special files in `/root` and `/root/.config`.",
 	},
 	{
 		commands: []string{"lxc-proxy-files"},

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"pvelens/allowlist"
@@ -43,7 +44,7 @@ func seen(c allowlist.Command, h host) bool {
 		return runs("conmon", vmid, "") // one conmon watches each container
 	case what == "podman":
 		return runs("conmon", "", strconv.Itoa(os.Geteuid()))
-	case slices.Contains(looks, "lxc-mount-tables"):
+	case slices.Contains(looks, "lxc-mount-tables") && values["vmid"] == nil:
 		return !slices.ContainsFunc(values["init"], func(pid string) bool { return !mountsNothing(c, pid, "/proc/"+pid+"/root") })
 	case what == "files":
 		pid, at := "self", "" // whose mounts are in the way, and where its root lies
@@ -149,14 +150,19 @@ const largestFile = 16 << 20
 
 // read returns a file's text, "" where it cannot be read or is too large.
 func read(path string) string {
+	text, _ := readFile(path)
+	return text
+}
+
+func readFile(path string) (string, error) {
 	file, err := os.Open(root + path)
 	if err != nil {
-		return ""
+		return "", err
 	}
 	defer file.Close()
-	b, _ := io.ReadAll(io.LimitReader(file, largestFile+1))
+	b, err := io.ReadAll(io.LimitReader(file, largestFile+1))
 	if len(b) > largestFile {
-		return ""
+		return "", syscall.EFBIG
 	}
-	return string(b)
+	return string(b), err
 }

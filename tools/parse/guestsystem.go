@@ -28,7 +28,9 @@ type OSRelease struct{ ID, Version string }
 // A GuestSystem is what a guest's own files say about it.
 type GuestSystem struct {
 	Mounts []SystemMount // nil if the mount table was not read
-	Fstab  []SystemMount
+	// AllMounts has the target and type of a container's mounts of every type, also of single files.
+	AllMounts []SystemMount
+	Fstab     []SystemMount
 	// Links are read only if an entry of Fstab seems not to be mounted.
 	Links Symlinks
 	OS    OSRelease
@@ -56,6 +58,7 @@ var (
 func ReadGuestSystems(out []byte) (GuestSystems, []Note, error) {
 	all := GuestSystems{ByInit: map[string]GuestSystem{}, Frozen: map[int]bool{}}
 	guests := map[string]guestFiles{}
+	allMounts := map[string][]SystemMount{}
 	notes, err := checkLines("guest system files", "PATH:LINE:TEXT", out, func(line string) bool {
 		if m := frozenLine.FindStringSubmatch(line); m != nil {
 			if vmid := parseInt(m[1]); vmid != nil {
@@ -71,20 +74,28 @@ func ReadGuestSystems(out []byte) (GuestSystems, []Note, error) {
 		if guests[pid] == nil {
 			guests[pid] = guestFiles{}
 		}
+		fields := strings.Split(text, " ")
+		if file == "/mounts" && len(fields) > 2 {
+			allMounts[pid] = append(allMounts[pid], SystemMount{Target: unescapeOctal(fields[1]), Type: fields[2]})
+			if len(fields) == 3 { // without a mode, it is neither a disk nor a share
+				return true
+			}
+		}
 		guests[pid].add(file, number, text)
 		return true
 	})
 	for pid, files := range guests {
 		all.ByInit[pid] = GuestSystem{
-			Mounts: append(files.mounts("/mounts"), files.mounts("/proc/mounts")...),
-			Fstab:  files.mounts("/etc/fstab"),
-			OS:     files.release(),
+			Mounts:    append(files.mounts("/mounts"), files.mounts("/proc/mounts")...),
+			AllMounts: allMounts[pid],
+			Fstab:     files.mounts("/etc/fstab"),
+			OS:        files.release(),
 		}
 	}
 	return all, notes, err
 }
 
-// Automounts returns what [OnDemand] does, or nil if the mount table was not read.
+// Automounts returns where something is mounted on demand, or nil if the mount table was not read.
 func (g GuestSystem) Automounts() []string {
 	if !slices.ContainsFunc(g.Mounts, func(m SystemMount) bool { return m.Target == "/" }) {
 		return nil

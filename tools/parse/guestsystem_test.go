@@ -33,8 +33,9 @@ func TestReadGuestSystems(t *testing.T) {
 				{Target: "/", Type: "ext4", ReadOnly: true},
 				{Target: "/mnt/My Films", Type: "nfs4", ReadOnly: true, Server: netip.MustParseAddr("10.0.0.5")},
 			},
-			Fstab: []SystemMount{{Target: "/mnt/a", Type: "cifs"}, {Target: "/mnt/b", Type: "nfs", OnDemand: true}},
-			OS:    OSRelease{ID: "debian", Version: "12.7"},
+			AllMounts: []SystemMount{{Target: "/", Type: "ext4"}, {Target: "/mnt/My Films", Type: "nfs4"}},
+			Fstab:     []SystemMount{{Target: "/mnt/a", Type: "cifs"}, {Target: "/mnt/b", Type: "nfs", OnDemand: true}},
+			OS:        OSRelease{ID: "debian", Version: "12.7"},
 		}},
 	}, got)
 }

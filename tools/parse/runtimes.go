@@ -252,22 +252,6 @@ func ownsSocket(group string) bool {
 	return !slices.ContainsFunc(strings.Split(group, "/"), func(d string) bool { return strings.HasSuffix(d, ".service") && !slices.Contains(own, d) })
 }
 
-// OnDemand reads the form lxc-automounts: where something is mounted on demand.
-// Without a line for the root nothing was seen, as when the container has ended.
-//
-//	/
-//	/home autofs
-func OnDemand(out []byte) ([]string, []Note, error) {
-	var found []string
-	for line := range strings.Lines(string(out)) {
-		found = onDemand(found, line)
-	}
-	if found == nil {
-		return nil, nil, errors.New("mounts of a container: its init process has exited")
-	}
-	return found, nil, nil
-}
-
 // onDemand adds what a line tells; found is not nil once the root was seen. What systemd
 // keeps below /proc is the kernel's own.
 func onDemand(found []string, line string) []string {

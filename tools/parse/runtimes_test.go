@@ -155,12 +155,14 @@ func TestTheFirstProcessOfAContainer(t *testing.T) {
 	}
 }
 
-func TestOnDemand(t *testing.T) {
-	got, _, err := OnDemand([]byte(" / ext4\n /proc/sys/fs/binfmt_misc autofs\n /home autofs\n"))
+func TestAutomountsOfAContainer(t *testing.T) {
+	const table = "/proc/7/mounts:1: / ext4 rw\n/proc/7/mounts:2: /proc/sys/fs/binfmt_misc autofs rw\n/proc/7/mounts:3: /home autofs rw\n"
+	got, _, err := ReadGuestSystems([]byte(table))
 	wantError(t, err, "")
-	diff(t, []string{"/home"}, got)
-	_, _, err = OnDemand(nil)
-	wantError(t, err, "has exited")
+	diff(t, []string{"/home"}, got.ByInit["7"].Automounts())
+	if ended := got.ByInit["8"].Automounts(); ended != nil {
+		t.Errorf("a container without a table has the automounts %q, want nil", ended)
+	}
 }
 
 // A stopped runtime is found by its program, its service or its data, wherever it lies.

@@ -14,8 +14,8 @@ var processDirectory = regexp.MustCompile(`^/proc/\d+/`)
 // batches have the same [Key].
 func searchesProcesses(c allowlist.Command) bool {
 	f := c.Form()
-	return slices.Contains(f.Argv, "/bin/grep") && !slices.Contains(f.Argv, "/usr/bin/find") &&
-		hasParameter(f, "{init}") && !hasParameter(f, "{vmid}")
+	isGrep := slices.Contains(f.Argv, "/bin/grep") && !slices.Contains(f.Argv, "/usr/bin/find")
+	return (isGrep || f.ID == "lxc-file-types") && hasParameter(f, "{init}") && !hasParameter(f, "{vmid}")
 }
 
 // mergedByProcess returns the longer answer, with the processes that only the other one has.

@@ -22,15 +22,18 @@ type substitute struct {
 	id string
 	// convert is nil if the output has the same format.
 	convert func(stdout []byte) []byte
+	// isRecordedToo is set if recordings have its own output, so that the other's is dropped.
+	isRecordedToo bool
 }
 
 // successors has the commands that have left the allowlist, by their IDs.
 var successors = map[string]substitute{
-	"certificates":         {"certificate-files", asCertificateFiles},
-	"firewall-rules":       {"firewall-config", asFirewallConfig},
+	"certificates":         {id: "certificate-files", convert: asCertificateFiles},
+	"firewall-rules":       {id: "firewall-config", convert: asFirewallConfig},
 	"host-docker-errors":   {id: "host-docker-log-errors"},
 	"host-proxy-routes":    {id: "host-proxy-config"},
 	"local-notes":          {id: "local-dump-notes"},
+	"lxc-automounts":       {id: "lxc-mount-tables", isRecordedToo: true},
 	"lxc-container-routes": {id: "lxc-container-config"},
 	"lxc-dhcp-dnsmasq":     {id: "lxc-dhcp-records"},
 	"lxc-mounts":           {id: mountTableCommand},
@@ -66,6 +69,9 @@ func migrate(answers map[string]Answer) {
 		}
 		a, nextKey := answers[key], CurrentKey(key)
 		delete(answers, key)
+		if next.isRecordedToo {
+			continue
+		}
 		own, hasOwn := answers[nextKey]
 		if !hasOwn {
 			own, hasOwn = answers[next.id] // which holds for all parameters
@@ -125,9 +131,9 @@ func asCertificateFiles(list []byte) (files []byte) {
 // still in the allowlist, and take the same parameters.
 var olderCommands = map[string]substitute{
 	"lxc-fstab":  {id: "lxc-system-files"},
-	"node-fstab": {"node-config", asNodeFstab},
+	"node-fstab": {id: "node-config", convert: asNodeFstab},
 	"qemu-fstab": {id: "qemu-system-files"},
-	"vmid-rules": {"option-settings", asVMIDRules},
+	"vmid-rules": {id: "option-settings", convert: asVMIDRules},
 }
 
 // fromOlderCommand answers a command to which a source has no answer, or only a gate's refusal.

@@ -32,6 +32,9 @@ func (p precondition) check(ctx context.Context) error {
 	places := slices.Concat(values["vmid"], values["storage"], values["pool"])
 	if slices.Contains(looks, mountTables) {
 		places = values["init"]
+		if values["vmid"] != nil {
+			places = []string{p.s.root().sights.initOf(p.e, values["vmid"][0])}
+		}
 	}
 	if places == nil {
 		places = []string{""}

@@ -78,7 +78,11 @@ func (s *Session) admit(ctx context.Context, r request) (admitted, error) {
 	if err := s.Logs().allowCommand(r.entry, c); err != nil {
 		return admitted{}, err
 	}
-	if err := (precondition{s, r.entry, r.vm, c}).check(ctx); err != nil {
+	guard := precondition{s, r.entry, r.vm, c}
+	if err := guard.check(ctx); err != nil {
+		return admitted{}, err
+	}
+	if err := guard.checkMountedFiles(ctx); err != nil {
 		return admitted{}, err
 	}
 	if s.held(r.entry).Load() > mostHeld {

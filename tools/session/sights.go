@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"strconv"
 	"sync"
@@ -55,11 +56,6 @@ func (s *Session) noteLook(e *Entry, id string, values []string, out []byte) {
 		})
 		s.root().sights.add(key, func(pid string) parse.Runtimes { return containerAutomounts(pid, all().ByInit[pid].Automounts()) })
 		return
-	case "lxc-automounts":
-		key.vmid, read = values[1], func() parse.Runtimes {
-			found, _, _ := parse.OnDemand(out)
-			return containerAutomounts(values[0], found)
-		}
 	case "host-services":
 		isRoot := e.Host.Load().Target.User == "root"
 		read = func() parse.Runtimes {
@@ -140,6 +136,14 @@ func (all *sights) shownBy(e *Entry, look, vmid string) []parse.Runtimes {
 	replies := all.replies[key]
 	all.mu.Unlock()
 	return show.Each(replies, func(reply lookReply) parse.Runtimes { return reply(vmid) })
+}
+
+// initOf returns the PID of a container's init process as it was last seen, or "".
+func (all *sights) initOf(e *Entry, vmid string) (pid string) {
+	for _, seen := range all.shownBy(e, "lxc-services", vmid) {
+		pid = cmp.Or(seen.First, pid)
+	}
+	return pid
 }
 
 func (all *sights) clear() {

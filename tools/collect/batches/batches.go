@@ -1,6 +1,7 @@
 package batches
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // One container can make a command fail for its whole batch, with a file that exceeds the
-// command's memory, output or time limit. Retrying in halves confines the failure to it.
+// command's memory, output or time limit, or with a mount over a file. Retrying in halves confines the failure to it.
 
 // A BatchPart is the result of a command for some containers.
 type BatchPart[T any] struct {
@@ -69,7 +70,7 @@ func HearInBatch[T any](s *session.Session, e *session.Entry, id string, parser 
 func RetriesInHalves(s *session.Session, id string) func(error) bool {
 	return func(err error) bool {
 		if session.AsError(err).Code != show.Timeout {
-			return session.SpoiledOutput(err)
+			return session.SpoiledOutput(err) || errors.As(err, new(session.MountedFileError))
 		}
 		deadline, limited := s.Ctx.Deadline()
 		limit := allowlist.TimeFactor(s.Profile.Slowness()).Of(allowlist.ByID(id).Timeout())

@@ -131,7 +131,10 @@ func LookInto(s *session.Session, p machines.Machine) error {
 	case seen.First == "":
 		return session.Errorf(show.Unsupported, "the init process of CT %s was not found, so its automounts are unknown", p.Vmid())
 	}
-	_, err = session.Hear(s, p.Entry, "lxc-automounts", parse.OnDemand, seen.First, p.Vmid())
+	all, pid, err := readSystems(s, p.Entry, "lxc-mount-tables", p.Guest.VMID)
+	if err == nil && all.ByInit[pid].Automounts() == nil {
+		err = session.Errorf(show.Internal, "the mount table of CT %s could not be read", p.Vmid())
+	}
 	return err
 }
 

@@ -83,6 +83,14 @@ func TestTheGeneratedUpdateCommandNamesItsScript(t *testing.T) {
 	}
 }
 
+func TestALargeLogDoesNotHideAVersion(t *testing.T) {
+	log := strings.Repeat("a line of a log\n", 200<<20/16)
+	out := runOnTree(t, "lxc-script-versions", []string{"7"}, map[string]string{"root/.notes": "2.4.0\n", "root/.session-errors": log})
+	if got, _, _ := ParseInstallations(out); got["7"].Versions["notes"] != "2.4.0" {
+		t.Errorf("got %q", out)
+	}
+}
+
 func TestTheSearchForDatabasesIsBounded(t *testing.T) {
 	volume := "var/lib/docker/volumes/" + strings.Repeat("ab", 32) + "/_data/"
 	want := []string{"etc/linkding/data/db.sqlite3", "usr/src/app/data/app.db", volume + "18/docker/PG_VERSION", "var/lib/mysql/ibdata1"}

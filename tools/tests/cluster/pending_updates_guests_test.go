@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -73,6 +74,12 @@ func TestUnreadGuestsAreNeverUpToDate(t *testing.T) {
 	replying := func(id string, a fixtures.Answer) fixtures.Options {
 		return harness.WithFault(func(context.Context, fixtures.Answer) fixtures.Answer { return a }, "", id)
 	}
+	withAutomount := func(_ context.Context, a fixtures.Answer) fixtures.Answer {
+		for _, table := range regexp.MustCompile(`/proc/\d+/mounts:`).FindAllString(string(a.Stdout), -1) {
+			a.Stdout = slices.Concat(a.Stdout, []byte(table+"900: /var/lib/apt autofs rw\n"))
+		}
+		return a
+	}
 	for _, c := range []struct {
 		options  fixtures.Options
 		reason   string
@@ -82,7 +89,7 @@ func TestUnreadGuestsAreNeverUpToDate(t *testing.T) {
 		{replying("lxc-apt-state", fixtures.Answer{Exit: 2, Stdout: []byte("Package: dpkg\n")}), "no package lists", true},
 		{replying("lxc-apt-list", fixtures.Answer{Exit: 127}), "only guests with APT", true},
 		{replying("lxc-apt-list", fixtures.Answer{Exit: 100}), "status 100", false},
-		{replying("lxc-automounts", harness.Stdout(" / ext4\n /var/lib/apt autofs\n")), "automount at /var/lib/apt", false},
+		{harness.WithFault(withAutomount, "", "lxc-mount-tables"), "automount at /var/lib/apt", false},
 		{harness.WithFault(harness.TimedOut, "", "lxc-apt-list"), "did not finish", false},
 		{harness.WithFault(harness.NoOutput, "", "lxc-apt-list"), "apt list", false},
 		{harness.WithFault(harness.JunkOutput, "", "lxc-apt-state"), "APT state", false},

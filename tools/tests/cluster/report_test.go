@@ -44,11 +44,14 @@ func TestReportCostsAnAudit(t *testing.T) {
 	for form, times := range asked(homelab.ReportTool) {
 		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history", " lxc-resolvers"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
 		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[strings.Index(form, " "):])
-		sites := slices.Contains([]string{" lxc-automounts", " lxc-proxy-files", " lxc-nginx-routes"}, form[len("pve1"):])
+		sites := slices.Contains([]string{" lxc-mount-tables", " lxc-proxy-files", " lxc-nginx-routes"}, form[len("pve1"):])
 		// The DNS records of a guest, and the resolvers of the one VM that runs on each node.
-		names := slices.Contains([]string{" lxc-automounts", " lxc-dhcp-files", " lxc-dhcp-records", " qemu-kernel-tables"}, form[len("pve1"):])
+		names := slices.Contains([]string{" lxc-mount-tables", " lxc-dhcp-files", " lxc-dhcp-records", " qemu-kernel-tables"}, form[len("pve1"):])
 		purposes := show.Only([]bool{addresses, inventory, sites, names}, func(applies bool) bool { return applies })
 		most := max(audit[form], len(purposes))
+		if strings.HasSuffix(form, " lxc-mount-tables") { // again for each process whose files are filtered
+			most = audit[form] + len(purposes)
+		}
 		if strings.HasSuffix(form, "-compose-files") || strings.HasSuffix(form, "-docker-objects") { // once in each Docker guest
 			most = audit[strings.NewReplacer("compose-files", "docker-ps", "docker-objects", "docker-ps").Replace(form)]
 		}

@@ -16,6 +16,7 @@ import (
 type appsResult struct {
 	Items    []apps.App
 	Findings []struct{ Code string }
+	Problems []show.Problem
 }
 
 func listApps(t *testing.T, env *session.Env, name string) (result appsResult) {

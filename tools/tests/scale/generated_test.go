@@ -37,7 +37,7 @@ func TestGeneratedClusterKnowsEveryForm(t *testing.T) {
 		values["{vmid}-"+g.Kind] = append(values["{vmid}-"+g.Kind], fmt.Sprint(g.VMID))
 	}
 	for _, f := range allowlist.Forms() {
-		if f.Optional() || f.Role == allowlist.Docker || f.ID == "ping" || f.ID == "members" || f.ID == "ceph-health" || f.Role == allowlist.Both || strings.HasSuffix(f.ID, "-programs") || f.ID == "lxc-automounts" { // members is a part of state, and there is no Ceph; the last are the server's own
+		if f.Optional() || f.Role == allowlist.Docker || f.ID == "ping" || f.ID == "members" || f.ID == "ceph-health" || f.Role == allowlist.Both || strings.HasSuffix(f.ID, "-programs") { // members is a part of state, and there is no Ceph; the last are the server's own
 			continue
 		}
 		for _, slots := range combinations(f, values) {

@@ -47,7 +47,7 @@ func TestGuestsWithoutDockerCostNoCommandOfTheirOwn(t *testing.T) {
 	for _, tool := range []string{"stacks", "list_guest_containers"} {
 		env := collecttest.Replay(t, homelab, fixtures.Options{})
 		harness.Ask(t, env, tool+" {}")
-		if sent := harness.CommandCounts(t, env); sent["lxc-runtime-traces"] != 1 || sent["lxc-programs"] != 0 || sent["lxc-automounts"] > 1 {
+		if sent := harness.CommandCounts(t, env); sent["lxc-runtime-traces"] != 1 || sent["lxc-programs"] != 0 || sent["lxc-mount-tables"] > 1 {
 			t.Errorf("%s sent %v", tool, sent)
 		}
 	}
@@ -56,7 +56,7 @@ func TestGuestsWithoutDockerCostNoCommandOfTheirOwn(t *testing.T) {
 func TestTheVersionsOfScriptsAreReadOnceForEachNode(t *testing.T) {
 	env := collecttest.Replay(t, scenarios.Cluster(t, "usual-homelab"), fixtures.Options{})
 	harness.Ask(t, env, "list_apps {}")
-	if sent := harness.CommandCounts(t, env); sent["lxc-script-versions"] != 1 || sent["lxc-mount-tables"] != 1 || sent["lxc-automounts"] > 1 {
+	if sent := harness.CommandCounts(t, env); sent["lxc-script-versions"] != 1 || sent["lxc-mount-tables"] > 2 { // the second is for a proxy
 		t.Errorf("it sent %v", sent)
 	}
 }
