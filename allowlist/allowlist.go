@@ -375,6 +375,10 @@ var slots = []slot{
 		name: "{packaged}", shape: `[01]`, most: 1,
 		rule: "1, to include the Docker of TrueNAS and of the snap, or 0, which is no process",
 	},
+	{
+		name: "{machine}", shape: `0|[1-9][0-9]{0,6}`, most: 1,
+		rule: "the PID of a guest's or host's init process, or 0, which is no process",
+	},
 	{name: "{sample}", shape: `proc|none`, most: 1, rule: "proc, to measure CPU usage, or none"},
 	{
 		name: "{tree}", most: 15,

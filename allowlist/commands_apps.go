@@ -79,16 +79,36 @@ var appCommands = []Form{
 		output: report,
 	},
 	{
+		// Below the root of {machine}, only Docker's volumes are searched for databases. A second
+		// find does that, because they may be on a filesystem of their own. It enters the anonymous
+		// ones and the one called {name}, or all if that is "volumes".
 		ID:  "host-database-files",
-		Why: "Databases that the containers on a host or in its LXC guests would lose",
-		Reveals: "Path, size and time of files that are named like databases or .pxarexclude, " +
-			"near the top of the root filesystem of a process; no contents",
+		Why: "Databases in the containers and volumes on a host or in its LXC guests",
+		Reveals: "Path, size and time of files that are named like databases, in a container's root " +
+			"filesystem and Docker's volumes; names of volumes, of files without a suffix in a " +
+			"container's /etc, and of .pxarexclude files; no contents",
 		Argv: argv{
-			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "9", "-xdev",
-			"-regextype", "posix-extended",
+			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "12", "-xdev",
+			"-ignore_readdir_race", "-regextype", "posix-extended",
+			"-type", "f", "-name", otherSuffixes,
+			"-o", "-path", "/proc/{machine}/root/var/lib/docker", "-type", "d", "-prune",
+			"-exec", "/usr/bin/find", "/proc/{machine}/root/var/lib/docker/volumes",
+			"-maxdepth", "10", "-xdev", "-ignore_readdir_race", "-regextype", "posix-extended",
 			"-type", "f", "-regex", databaseNames, "-printf", `%Ts %s %p\0`,
 			"-o", "-name", ".pxarexclude", "-printf", `excludes %s %p\0`,
-			"-o", "-regex", anonymousVolumes, "-o", "-regex", withoutDatabases, "-prune",
+			"-o", "-not", "-type", "d",
+			"-o", "-regex", topOfVolumes, "-not", "-regex", anonymousVolumes,
+			"-not", "-path", "/proc/*/root/var/lib/docker*/{name}/*", "-prune",
+			"-o", "-regex", volumeDirectories, "-printf", `volume %D %p\0`,
+			"-o", "-regex", withoutDatabasesInVolumes, "-prune", ";",
+			"-o", "-name", ".pxarexclude", "-printf", `excludes %s %p\0`,
+			"-o", "-path", "/proc/{machine}/root/*", "-type", "d", "-regex", withoutExcludes, "-prune",
+			"-o", "-path", "/proc/{machine}/root/*",
+			"-o", "-type", "d", "-regex", withoutDatabases,
+			"-not", "-regex", globalPackages, "-prune",
+			"-o", "-not", "-type", "f",
+			"-o", "-regex", databaseNames, "-printf", `%Ts %s %p\0`,
+			"-o", "-regex", tableSources, "-not", "-executable", "-printf", `source %p\0`,
 		},
 
 		Role: Both, Rights: Root, Effect: Reads, Since: 13,
@@ -97,14 +117,27 @@ var appCommands = []Form{
 	},
 	{
 		ID:      "qemu-database-files",
-		Why:     "Databases that the containers in a VM would lose",
+		Why:     "Databases in the containers and volumes of a VM",
 		Reveals: "Same as host-database-files",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
-			"timeout", "8", "find", "/proc/{init}/root/", "-maxdepth", "9", "-xdev",
-			"-regextype", "posix-extended",
+			"timeout", "8", "find", "/proc/{init}/root/", "-maxdepth", "12", "-xdev",
+			"-ignore_readdir_race", "-regextype", "posix-extended",
+			"-type", "f", "-name", otherSuffixes,
+			"-o", "-path", "/proc/{machine}/root*", "-prune",
+			"-exec", "find", "/proc/{machine}/root/var/lib/docker/volumes",
+			"-maxdepth", "10", "-xdev", "-ignore_readdir_race", "-regextype", "posix-extended",
 			"-type", "f", "-regex", databaseNames, "-printf", `%Ts %s %p\0`,
-			"-o", "-regex", anonymousVolumes, "-o", "-regex", withoutDatabases, "-prune",
+			"-o", "-not", "-type", "d",
+			"-o", "-regex", topOfVolumes, "-not", "-regex", anonymousVolumes,
+			"-not", "-path", "/proc/*/root/var/lib/docker*/{name}/*", "-prune",
+			"-o", "-regex", volumeDirectories, "-printf", `volume %D %p\0`,
+			"-o", "-regex", withoutDatabasesInVolumes, "-prune", ";",
+			"-o", "-type", "d", "-regex", withoutDatabases,
+			"-not", "-regex", globalPackages, "-prune",
+			"-o", "-not", "-type", "f",
+			"-o", "-regex", databaseNames, "-printf", `%Ts %s %p\0`,
+			"-o", "-regex", tableSources, "-not", "-executable", "-printf", `source %p\0`,
 		},
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 13,
@@ -124,15 +157,3 @@ const scriptVersionPattern = `\A(?:v?(?!(?:\d{1,3}\.){3}\d{1,3}(?!\d))` + // no 
 
 // mountDevicePattern adds the type of a filesystem, which follows the only lone hyphen of its line.
 const mountDevicePattern = mountInfoPattern + `| - [a-z0-9._]{1,24} `
-
-// databaseNames are those of PostgreSQL, MySQL, MongoDB and SQLite.
-const databaseNames = `.*/(PG_VERSION|ibdata1|WiredTiger|[^/]+\.(db|sqlite3?))`
-
-// anonymousVolumes leads into the volumes that Docker has named itself.
-const anonymousVolumes = `/proc/[0-9]+/root/var/lib/docker(/volumes(/[0-9a-f]{64}(/[^/]+){0,3})?)?`
-
-// withoutDatabases are the system's directories, libraries, caches, and all below the fourth level.
-const withoutDatabases = `/proc/[0-9]+/root/(proc|sys|dev|run|tmp|boot|mnt|media|nix|snap` +
-	`|(usr/(local/)?)?(s?bin|lib[^/]*|include|share)` +
-	`|var/(cache|log|tmp|lib/(apt|dpkg|rpm|containerd|containers|docker/.*))` +
-	`|([^/]+/)*(node_modules|site-packages|\.?venv|vendor|\.git|\.?cache)|([^/]+/){4,}[^/]+)`

@@ -74,7 +74,7 @@ var homeReads = []homeRead{
 	{
 		commands: []string{"host-database-files", "qemu-database-files"},
 		enters:   bothHomes,
-		does:     "They open no file. They print the path, size and time of files that are named like databases.",
+		does:     "They open no file. They print the path, size and time of files that are named like databases in a container's homes, and of `.pxarexclude` files.",
 	},
 	{
 		commands: []string{"lxc-file-types"},

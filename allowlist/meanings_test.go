@@ -68,10 +68,17 @@ var pathMeanings = map[string]string{
 	linkPlaces:               "a visible name in `/`, or up to three levels below `/var` or a place of Compose files",
 	volumeOptions:            "that of the file with the options of one of Docker's volumes",
 
-	filteredDirectories: "`/`, or made only of names like `etc`, `opt`, `root` and those of the directories of proxies and DHCP servers",
-	databaseNames:       "that of `PG_VERSION`, `ibdata1`, `WiredTiger`, `*.db`, `*.sqlite` or `*.sqlite3`",
-	anonymousVolumes:    "in or on the way to an anonymous volume of Docker, at most three levels deep",
-	withoutDatabases:    "a directory of the system, of libraries or of a cache, or at least five levels deep",
+	databaseNames: "that of `PG_VERSION`, `postmaster.opts`, `ibdata1`, `WiredTiger`, `WiredTiger.turtle`, `*.db`, `*.db3`, `*.s3db`, " +
+		"`*.sqlite`, `*.sqlite3`, `*.sqlitedb` or `*-wal`",
+	tableSources:              "that of a file without a dot in its name, in `/etc` or one level below",
+	topOfVolumes:              "directly in a volume's directory",
+	volumeDirectories:         "that of the directory of Docker's volumes, or of a volume's data",
+	anonymousVolumes:          "in an anonymous volume of Docker",
+	withoutDatabasesInVolumes: "a directory of libraries or of a cache, or one like `4f/a2`",
+	withoutDatabases:          "a directory of the kernel, of a large package of the system, of libraries or of a cache",
+	globalPackages:            "that of the programs that npm has installed for the whole system",
+	withoutExcludes:           "a directory of the system, of libraries or of a cache, or at least five levels deep",
+	filteredDirectories:       "`/`, or made only of names like `etc`, `opt`, `root` and those of the directories of proxies and DHCP servers",
 
 	shallowPaths: "at most four levels deep",
 	privatePaths: "inside a directory named `root`, inside a subdirectory of one named `home`, `homes` or `users`, inside a hidden directory or " +
@@ -230,7 +237,7 @@ var conditionMeanings = map[string]string{
 	"-mtime -7": "it was written in the last 7 days", "-mtime -90": "it was written in the last 90 days",
 	"-not -links 1": "it has several hard links", "-not -readable ": "it cannot be listed", "-not -executable ": "it cannot be entered",
 	"-not -mtime -8": "it was not written in the last 8 days", "-mtime -1": "it was written in the last day",
-	"-not -type l": "it is no symlink", "-not -size 0": "its size is not 0",
+	"-not -type l": "it is no symlink", "-not -type d": "it is no directory", "-not -size 0": "its size is not 0",
 	"-type d": "it is a directory", "-not -inum 256": "it is no Btrfs subvolume", "-not -size +256k": "it is at most 256 KiB",
 	"-not -type s": "it is not a socket", "-not -uid {uid}": "it does not belong to the given user",
 }

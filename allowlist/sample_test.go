@@ -25,6 +25,7 @@ var samples = map[string][]string{
 	"{bytes}":     {"1000", "24000", "209000"},
 	"{seconds}":   {"2", "1", "9"},
 	"{packaged}":  {"1", "0"},
+	"{machine}":   {"0", "1", "4180"},
 	"{sample}":    {"none", "proc"},
 	"{tree}":      {"etc", "home", "apps"},
 	"{top}":       {"opt", "none"},

@@ -28,7 +28,22 @@ func innermost(words argv) (call, error) {
 		name = "find"
 	}
 	start := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == name })
-	return call{name, words[start+1:], slices.DeleteFunc(arguments, func(a Argument) bool { return a.Program != name })}, nil
+	return call{name, words[start+1:], slices.DeleteFunc(withoutNestedFind(arguments), func(a Argument) bool { return a.Program != name })}, nil
+}
+
+// withoutNestedFind drops the starting points and the depth of a find that another one starts.
+func withoutNestedFind(arguments []Argument) (own []Argument) {
+	finds := 0
+	for _, a := range arguments {
+		if a.Kind == ProgramArgument && a.Text == "find" {
+			finds++
+		}
+		isGlobal := a.Option == "-maxdepth" || a.Option == "" && a.Kind == PathArgument
+		if finds < 2 || !isGlobal {
+			own = append(own, a)
+		}
+	}
+	return own
 }
 
 func (c call) texts(fits func(Argument) bool) (texts []string) {
@@ -91,6 +106,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 			prints = "the path of each matching file, and " + prints
 		}
 		return grepInput(c), prints
+	case c.program == "find":
+		return "the names and metadata below " + inputs(c), "what the first of these rules that applies says: " + s.nestedRules(c)
 	case c.program == "journalctl":
 		return s.journal(c)
 	case c.program == "ip" && c.has("addr"):

@@ -144,3 +144,12 @@ func (s *summariser) condition(t term) string {
 	}
 	return s.meaning(conditionMeanings, not+t.name+" "+t.value)
 }
+
+// nestedRules describes a find that another one starts, within one paragraph.
+func (s *summariser) nestedRules(c call) string {
+	var rules []string
+	for i, rule := range rulesOf(c) {
+		rules = append(rules, fmt.Sprintf("(%c) %s", 'a'+i, s.rule(rule, i == 0)))
+	}
+	return strings.TrimSuffix(strings.Join(rules, " "), ".")
+}

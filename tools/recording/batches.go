@@ -42,3 +42,22 @@ func mergedByProcess(a, b Answer) Answer {
 	}
 	return a
 }
+
+// mergedRecords joins two answers whose records end with NUL and name their process.
+func mergedRecords(a, b Answer) Answer {
+	if b.Exit > a.Exit { // so that a search that has failed is not replayed as finished
+		a, b = b, a
+	}
+	known := map[string]bool{}
+	for record := range bytes.SplitAfterSeq(a.Stdout, []byte{0}) {
+		known[string(record)] = true
+	}
+	a.Stdout = slices.Clip(a.Stdout)
+	for record := range bytes.SplitAfterSeq(b.Stdout, []byte{0}) {
+		if !known[string(record)] {
+			a.Stdout = append(a.Stdout, record...)
+		}
+	}
+	a.Stderr = slices.Concat(a.Stderr, b.Stderr)
+	return a
+}

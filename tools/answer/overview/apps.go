@@ -177,6 +177,9 @@ func (m *appMachine) addContainerData(app *apps.App, containers []model.Containe
 				app.AddData(show.Clean(db.Path), m.backupOfLayer(c), apps.InContainer)
 			}
 		}
+		if m.databases[c.ID].Failed {
+			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the search for databases in this container did not finish"}, "")
+		}
 		if c.Told == nil {
 			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the mounts of this container were not read"}, "")
 		}
@@ -193,6 +196,15 @@ func (m *appMachine) addContainerData(app *apps.App, containers []model.Containe
 			risk = apps.InAnonymousVolume
 		}
 		app.AddData(name, mount.MountBackup, risk)
+	}
+	if len(app.Data) > 0 {
+		return
+	}
+	// Whatever an application without volumes keeps is in its containers.
+	for _, c := range containers {
+		if !m.databases[c.ID].Finished && !c.OneOff {
+			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "it has no volumes, and could not be searched for databases"}, "")
+		}
 	}
 }
 

@@ -1,39 +1,64 @@
 package appread
 
 import (
-	"maps"
 	"slices"
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/appfiles"
+	"pvelens/tools/parse/procfs"
 	"pvelens/tools/session"
 )
 
 // SearchDatabases searches the running containers of root's Docker on a machine. The result is by their IDs.
 func SearchDatabases(s *session.Session, place *docker.DockerPlace, h services.Host) map[string]model.DatabaseSearch {
-	pids := containerPIDs(h, func(s services.Service) bool { return s.Kind == services.Docker && s.User() == "" })
-	if len(pids) == 0 {
+	var containers []services.Service
+	var roots []procfs.PID
+	needsVolumes := false
+	for _, service := range h.Services {
+		isOfRoot := service.Kind == services.Docker && service.User() == ""
+		if isOfRoot && service.Container != nil && service.PID != 0 {
+			containers = append(containers, service)
+			roots = append(roots, service.PID)
+			needsVolumes = needsVolumes || slices.ContainsFunc(service.Container.Mounts, isAnonymousData)
+		}
+	}
+	if len(containers) == 0 {
 		return nil
 	}
-	roots := slices.Collect(maps.Values(pids))
-	hasAnonymousVolume := func(s services.Service) bool {
-		return s.Container != nil && slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool { return m.Anonymous })
+	search := databaseSearch{s: s, subject: place.Name(), place: searchedFrom(s, place), volumes: anonymousVolumes}
+	if search.place == nil {
+		return nil
 	}
-	if h.InitPID != 0 && slices.ContainsFunc(h.Services, hasAnonymousVolume) {
+	if needsVolumes && h.InitPID != 0 {
+		search.machine = h.InitPID
 		roots = append(roots, h.InitPID)
 	}
-	if place = docker.WithFallback(s, place); place.Kind() == "lxc" { // whose PIDs are those of its node
-		if place.Reach() != nil {
-			return nil
+	results := search.run(roots)
+	found := map[string]model.DatabaseSearch{}
+	for _, c := range containers {
+		found[c.Container.ID] = searchOf(c.Container.Mounts, results[c.PID], results[search.machine])
+	}
+	return found
+}
+
+func isAnonymousData(m parse.ContainerMount) bool { return m.Anonymous && !m.ReadOnly }
+
+// searchOf joins the results for a container's layer and for the volumes of its machine.
+func searchOf(mounts []parse.ContainerMount, layer, machine rootResult) model.DatabaseSearch {
+	found := model.DatabaseSearch{InLayer: layer.Files, OnMachine: machine.Files, Failed: layer.hasFailed()}
+	found.Finished = layer.err == nil
+	for _, unread := range layer.Unread {
+		isMounted := slices.ContainsFunc(mounts, func(m parse.ContainerMount) bool { return model.Below(unread, m.Destination) })
+		found.Failed = found.Failed || !isMounted
+	}
+	for _, m := range mounts {
+		if isAnonymousData(m) {
+			found.Failed = found.Failed || machine.hasFailed()
+			found.Finished = found.Finished && slices.Contains(machine.Volumes, m.Source)
 		}
-		place = docker.NewDockerHost(place.Entry)
 	}
-	files, found := appfiles.DatabaseFiles(runForProcesses(s, place, "database-files", roots)), map[string]model.DatabaseSearch{}
-	for id, pid := range pids {
-		found[id] = model.DatabaseSearch{InLayer: files[pid], OnMachine: files[h.InitPID], Finished: true}
-	}
+	found.Finished = found.Finished && !found.Failed
 	return found
 }

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/appfiles"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/parse/workload"
 	"pvelens/tools/show"
@@ -52,6 +53,9 @@ type Volume struct {
 	Anonymous bool `json:"anonymous,omitempty"`
 	// Driver is absent if it is local.
 	Driver string `json:"driver,omitempty"`
+	// HasDatabase is absent if the volume is used. Databases has the first few, with their paths within the volume.
+	HasDatabase DatabaseVerdict  `json:"has_database,omitempty"`
+	Databases   []model.Database `json:"databases,omitempty"`
 }
 
 // An Image is one tag of an image. One without any is named REPOSITORY@ID. Its size includes the layers that it shares.
@@ -79,6 +83,8 @@ type Machine struct {
 	Files stackfiles.Search
 	// Mounted has the mount tables of running containers, by their IDs. In those, the kernel has resolved both.
 	Mounted map[string][]parse.GuestMount
+	// InVolumes is what the search for databases has found.
+	InVolumes appfiles.Listing
 }
 
 const shortID = 12
@@ -89,7 +95,12 @@ func (m Machine) Volumes(listed []stackfiles.Volume) []Volume {
 	rows := show.Each(listed, func(v stackfiles.Volume) Volume {
 		owners := append(m.formerUsers(func(member stackstate.Member) bool { return slices.Contains(member.AnonymousVolumes, v.Name) }), v.Project)
 		isAnonymous := len(v.Name) == 64 && strings.Trim(v.Name, "0123456789abcdef") == ""
-		return Volume{m.object(v.Name, m.usersOfVolume(v), owners, sizes[v.Name]), isAnonymous, show.If(v.Driver != "local", show.Clean(v.Driver))}
+		row := Volume{Object: m.object(v.Name, m.usersOfVolume(v), owners, sizes[v.Name]), Anonymous: isAnonymous}
+		row.Driver = show.If(v.Driver != "local", show.Clean(v.Driver))
+		if row.State != Used {
+			row.HasDatabase, row.Databases = m.databasesOf(v)
+		}
+		return row
 	})
 	show.Sort(rows, func(a, b Volume) int {
 		return cmp.Or(model.BoolInt(a.Anonymous)-model.BoolInt(b.Anonymous), cmp.Compare(a.Name, b.Name))

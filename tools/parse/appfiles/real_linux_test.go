@@ -91,27 +91,6 @@ func TestALargeLogDoesNotHideAVersion(t *testing.T) {
 	}
 }
 
-func TestTheSearchForDatabasesIsBounded(t *testing.T) {
-	volume := "var/lib/docker/volumes/" + strings.Repeat("ab", 32) + "/_data/"
-	want := []string{"etc/linkding/data/db.sqlite3", "usr/src/app/data/app.db", volume + "18/docker/PG_VERSION", "var/lib/mysql/ibdata1"}
-	files := map[string]string{}
-	for _, name := range slices.Concat(want, []string{
-		"app/node_modules/x/test.db", "usr/lib/x.db", "usr/share/x.db", "var/cache/x.db", "tmp/x.db", "root/.cache/x.db", "a/b/c/d/e/x.db",
-		"var/lib/docker/volumes/named/_data/x.db", "var/lib/docker/overlay2/x.db", "app/notes.txt",
-	}) {
-		files[name] = "data"
-	}
-	var got []string
-	for _, f := range DatabaseFiles(runOnTree(t, "host-database-files", []string{"7"}, files))[7] {
-		if got = append(got, f.Path[1:]); f.Bytes != 4 || f.ModifiedAt.IsZero() {
-			t.Errorf("got %+v", f)
-		}
-	}
-	if slices.Sort(got); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestARealProgramHasItsPackage(t *testing.T) {
 	if _, err := exec.LookPath("dpkg-query"); err != nil && os.Getenv("CI") == "" {
 		t.Skip(err)

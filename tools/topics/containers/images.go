@@ -32,6 +32,9 @@ var imageKind = storedKind[dockerobjects.Image]{
 		}
 		return "Unused images take at most " + show.Size(&total) + ", since images share layers."
 	},
+	caution: func([]dockerobjects.Image) string {
+		return "An image that was built or committed on its machine may be the only copy."
+	},
 	doubt: "a container mounts an image whose tag has moved",
 }
 

@@ -57,12 +57,12 @@ type storedKind[T storedRow] struct {
 	columns column.List[T]
 	// rows is false if Docker has not listed them.
 	rows func(*session.Session, dockerobjects.Machine, stackfiles.Objects) ([]T, bool)
-	// confirm reads what may still show the use of a row that seems unused. It can be nil.
-	confirm func(*session.Session, *docker.DockerPlace, *dockerobjects.Machine)
+	// confirm reads what may still show the use or worth of a row that seems unused. It can be nil.
+	confirm func(*session.Session, *docker.DockerPlace, *dockerobjects.Machine, []T)
 	// sumUp is a sentence about the space that rows take, all of which have a size.
 	sumUp func(rows []T) string
 	// caution goes below a list that has an unused row.
-	caution string
+	caution func(unused []T) string
 	// doubt says how a container can make a row unknown.
 	doubt string
 }
@@ -123,7 +123,7 @@ func (k storedKind[T]) list(s *session.Session, places []*docker.DockerPlace, in
 		out.InShort = "No " + k.noun + " was found" + show.If(in.Text != "", " for "+show.Quote(in.Text)) + show.If(!s.IsComplete(), " in what could be read") + "."
 	}
 	if unused != nil {
-		out.Note = k.caution
+		out.Note = k.caution(unused)
 		if !slices.ContainsFunc(unused, func(row T) bool { return row.Common().SizeBytes == nil }) {
 			out.InShort += " " + k.sumUp(unused)
 		}
@@ -177,7 +177,7 @@ func (k storedKind[T]) read(s *session.Session, p *docker.DockerPlace, runtimes 
 	)
 	rows, isKnown := k.rows(s, m, objects)
 	if k.confirm != nil && slices.ContainsFunc(rows, func(row T) bool { return row.Common().State != dockerobjects.Used }) {
-		k.confirm(s, p, &m)
+		k.confirm(s, p, &m, rows)
 		rows, _ = k.rows(s, m, objects)
 	}
 	if isKnown {
