@@ -124,7 +124,9 @@ func (b *backups) guest(g model.Guest) (model.GuestBackup, []*Finding) {
 	// A node keeps the log of its last run for ever, also of a guest that left it, or that
 	// had the VMID.
 	later := func(a model.Archive) bool { return a.Created != nil && run.Before(*a.Created) }
-	if run != nil && run.Type == g.Type && !slices.ContainsFunc(k.own, later) {
+	born := b.Born(g.VMID)
+	isOfFormerGuest := run != nil && born != nil && run.Before(*born)
+	if run != nil && run.Type == g.Type && !isOfFormerGuest && !slices.ContainsFunc(k.own, later) {
 		r.LastRun = run
 	}
 	if cfg := b.Config(g.VMID); cfg != nil {

@@ -189,21 +189,25 @@ func (v *Backups) MayBeOwn(a Archive) bool {
 func (o *owners) whose(row *Archive) (owner, reason string) {
 	a := *row
 	g, run := o.holder(a), o.Runs[*a.VMID]
-	switch made := run.Made(a, 2*time.Second); { // another cluster's may be little older
+	made := run.Made(a, 2*time.Second) // another cluster's may be little older
+	switch {
 	case made && g == nil: // the node's own log tells of this very backup
 		return OwnerGone, "the vzdump log on " + run.Node + " shows that this cluster created it"
-	case made:
-		return "", ""
 	case g == nil:
 		return o.nobodys(a)
 	}
-	if born := o.Born(*a.VMID); born != nil && a.Created != nil && a.Created.Before(*born) {
+	born := o.Born(*a.VMID)
+	if born != nil && a.Created != nil && a.Created.Before(*born) {
 		return OwnerOther, "it is older than the guest, which was created at " + show.At(born.Unix())
 	}
 	t, theirs := o.tenant(a)
 	shared := t != nil
 	mine := names(a.Notes, g.Name)
+	// The log outlives its guest, and a restore can give the VMID to another one.
+	mayBeReplaced := made && o.Restored[*a.VMID].After(*a.Created) && !mine && o.namesAnother(a)
 	switch {
+	case made && !mayBeReplaced:
+		return "", ""
 	case shared && !mine && names(a.Notes, theirs.Name):
 		return OwnerOther, "its notes refer to a guest in cluster " + show.ID(t.Cluster)
 	case mine && (!shared || !strings.EqualFold(theirs.Name, g.Name)):
