@@ -482,6 +482,7 @@ var topics = [][]Form{
 	changeCommands,
 	treeCommands,
 	appCommands,
+	dataPathCommands,
 	guestUpdateCommands,
 	guestFactCommands,
 	guestLogCommands,

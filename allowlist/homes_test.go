@@ -82,6 +82,12 @@ var homeReads = []homeRead{
 		does:     "It opens no file. It prints the names of the directories and special files in `/root` and `/root/.config`.",
 	},
 	{
+		commands: []string{"lxc-data-paths", "qemu-data-paths"},
+		enters:   bothHomes,
+		does: "They open no file. They print the paths and times of directories and symlinks, and the targets of those, outside " +
+			"hidden directories and on the way to the volumes of a user's Docker.",
+	},
+	{
 		commands: []string{"lxc-proxy-files"},
 		enters:   []string{"/root"},
 		does:     "It opens no file. It prints the metadata of `/root/.config/caddy/autosave.json` and of the directories that lead to it.",

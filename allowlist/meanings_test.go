@@ -19,6 +19,8 @@ const (
 var pathMeanings = map[string]string{
 	ComposePlaces:     "one without a colon, in or on the way to [the places of stacks](../SECURITY.md#compose-files)",
 	ComposeSkipped:    "a tree of libraries or layers, such as `node_modules` or `overlay2`",
+	DataPlaces:        "one directly in `/`, or one without a colon in or on the way to [the places of stacks](../SECURITY.md#compose-files), the volumes of root's or a user's Docker, or the services in `/etc/systemd/system`",
+	deepVolumes:       "a directory `volumes`, a volume in it, or its `_data` or `opts.json`",
 	ComposeDeepPlaces: "one of Portainer's numbered stacks, or in `compose`, `stacks` or `projects` of a volume",
 	ComposeInputs:     "that of a YAML file, or of an env file such as `.env`, `db.env` or `.env.local`",
 	YAMLFiles:         "that of a YAML file",
@@ -225,7 +227,7 @@ var directiveMeanings = map[string]string{
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",
 	"find %D": "device number", "find %F": "type of filesystem",
-	"stat %Z": "change time", "stat %d": "device number", "stat %i": "inode number",
+	"stat %W": "birth time", "stat %Z": "change time", "stat %d": "device number", "stat %i": "inode number",
 	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path", "stat %N": "path with any link target",
 }
 

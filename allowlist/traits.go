@@ -55,7 +55,7 @@ var traits = map[Trait]argv{
 		"lxc-services", "lxc-services-by-pid", "host-processes", "host-services",
 		"qemu-processes", "qemu-services", "qemu-overview",
 		"sockets", "listeners", "lxc-routes", "host-container-sockets", "qemu-container-sockets",
-		"lxc-mount-tables", "lxc-mountinfo", "lxc-file-types",
+		"lxc-mount-tables", "lxc-mountinfo", "lxc-file-types", "lxc-container-mounts",
 		"lxc-unit-links", "lxc-runtime-traces", "lxc-system-files", "lxc-resolvers",
 		"lxc-script-versions", "host-database-files", "qemu-database-files",
 		"host-macs", "storage-history",

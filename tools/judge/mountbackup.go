@@ -3,12 +3,15 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/blockdevices"
+	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/show"
 )
 
@@ -20,19 +23,21 @@ type GuestFiles struct {
 	Kind     string
 	Config   *parse.GuestConfig
 	Mounts   []parse.GuestMount
-	VM       blockdevices.VMMounts
+	Tables   blockdevices.Tables
 	Backup   *model.GuestBackup
 	Findings []*Finding
 	Defaults *parse.VzdumpDefaults // of its node; nil where they were not read
 	// Excludes are needed only if [GuestFiles.ObeysPxarExcludes].
 	Excludes model.PxarExcludes
+	// Unmounted are the filesystems that the guest should have, and is not seen to have.
+	Unmounted []parse.SystemMount
+	// Paths are needed only if there are [GuestFiles.DisksToSearch].
+	Paths datapaths.Search
 
 	guest model.Guest
 	kept  *model.Backups
-	// traced are the mounts in a VM of the one path that is being judged.
+	// traced are a running container's mounts of the one path that is being judged.
 	traced []blockdevices.Mount
-	// isWholeDisk is set if a disk is being judged, and no path on it.
-	isWholeDisk bool
 }
 
 // Judge fills in what is known of the guest's backups.
@@ -64,25 +69,89 @@ func BackupOf(m parse.ContainerMount, inUse bool, made *time.Time, g GuestFiles)
 		b.Reason = "this Docker host is not a known Proxmox guest, so its backups cannot be checked"
 	case g.Config == nil:
 		b.InBackup, b.Reason = model.BackupUnknown, "the guest's configuration could not be read"
-	case g.Kind == "lxc":
-		b.InBackup, b.Reason = g.onContainer(&b, m, inUse)
 	default:
-		b.InBackup, b.Reason = g.onVM(&b, g.traced)
-	}
-	if b.InBackup == "" {
-		b.InBackup, b.Reason = g.archived(&b, model.CleanPath(m.Source), made)
+		b.InBackup, b.Reason = g.judgeMount(&b, m, inUse, made)
 	}
 	return b
 }
 
+// backupOfAll says yes only if it holds for each running container, since a symlink may have changed between their starts.
+func (g GuestFiles) backupOfAll(m parse.ContainerMount, inUse bool, made *time.Time, traces [][]blockdevices.Mount) (b model.MountBackup) {
+	if traces == nil {
+		return BackupOf(m, inUse, made, g)
+	}
+	for _, traced := range traces {
+		g.traced = traced
+		b = BackupOf(m, inUse, made, g)
+		if b.InBackup != model.BackupYes {
+			break
+		}
+	}
+	return b
+}
+
+func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inUse bool, made *time.Time) (verdict, reason string) {
+	where := g.locate(m, inUse)
+	if g.Kind == "lxc" {
+		verdict, reason = g.onContainer(b, where)
+	} else {
+		verdict, reason = g.onVM(b, where.mounts)
+	}
+	if where.needsSearch && (verdict != model.BackupNo || b.Cause == model.ExcludedByPattern) {
+		b.ToSearch = where.path
+	}
+	hasNoBackup := g.Backup != nil && g.Backup.Newest == nil && g.Backup.Verdict == model.BackupNever
+	if verdict == model.BackupNo || verdict != "" && !hasNoBackup {
+		return verdict, reason
+	}
+	return g.archived(b, where.path, func() string {
+		isOld := made != nil && !made.After(*g.Backup.Newest)
+		if !isOld && !g.Paths.Existed(model.CleanPath(m.Source), *g.Backup.Newest) {
+			b.ToSearch, _ = g.Paths.Resolve(model.CleanPath(m.Source))
+			return "the newest backup is " + show.Long(*g.Backup.NewestAgeS) +
+				" old, and the containers that use it were created later, so the data may be newer"
+		}
+		if g.Kind == "lxc" {
+			return g.unmountedNear(where.path)
+		}
+		return cmp.Or(g.untraced(b, where), g.unmountedNear(cmp.Or(where.path, m.Source)))
+	})
+}
+
+// DisksToSearch returns the mount points of the filesystems on which a search could change a verdict about some
+// groups of containers, or nil. found is what has been searched so far.
+func (g GuestFiles) DisksToSearch(found datapaths.Search, groups ...[]model.Container) (disks []string) {
+	g.Paths = found
+	if g.Backup == nil || g.Backup.Newest == nil {
+		return nil
+	}
+	for _, containers := range groups {
+		for _, m := range MountsOf(containers, g) {
+			if m.ToSearch == "" {
+				continue
+			}
+			top := model.MountAt(m.ToSearch, g.ownTable())
+			if top != nil {
+				disks = show.AppendOnce(disks, top.Target)
+			}
+		}
+	}
+	return disks
+}
+
 // onContainer finds the part of an LXC guest that a mount lies on. The verdict is
 // left open where backups contain that part.
-func (g GuestFiles) onContainer(b *model.MountBackup, m parse.ContainerMount, inUse bool) (verdict, reason string) {
-	all := model.PartsOf(g.Config.Current, g.Mounts)
-	src := model.CleanPath(m.Source)
-	p, problem := model.PartOf(src, all)
+func (g GuestFiles) onContainer(b *model.MountBackup, where dataLocation) (verdict, reason string) {
+	if where.path == "" {
+		return onForeignFilesystem(b, where.mounts[0])
+	}
+	all := g.parts()
+	p, problem := model.PartOf(where.path, all)
 	if problem != "" {
 		return model.BackupUnknown, problem
+	}
+	if g.isCovered(where) {
+		return model.BackupUnknown, show.ID(show.Clean(p.Target)) + " was mounted after the container had started, and hides its data"
 	}
 	b.GuestVolume, b.GuestSource = show.Clean(p.Key), show.Clean(p.Source)
 	b.GuestTarget = show.Clean(p.Target)
@@ -98,55 +167,111 @@ func (g GuestFiles) onContainer(b *model.MountBackup, m parse.ContainerMount, in
 		b.Cause = model.ExcludedUntilNextRun
 		return model.BackupNo, b.GuestVolume + " is not in the newest backup; the next one will include it"
 	}
-	if verdict, reason := g.leftOut(b, src); verdict == model.BackupNo && (m.Type == "volume" || b.Cause == model.ExcludedByPattern) {
-		return verdict, reason
+	verdict, reason = g.leftOut(b, where.path)
+	if verdict == model.BackupNo {
+		second := g.secondPath(where.path, p, all)
+		if second == "" {
+			return verdict, reason
+		}
+		return model.BackupUnknown, reason + ", but a backup in suspend mode has it at " + show.ID(second)
 	}
-	others, part := model.Elsewhere(all), model.PartElsewhere(src, all)
+	nested := g.nestedInContainer(where, all)
 	switch {
 	case len(g.Mounts) == 0:
-		reason = "the guest's mount table could not be read, so the data may be on NFS or a bind mount"
-	case part != "":
-		reason = "another filesystem is mounted at " + part + " and may not be backed up"
-	case m.Type == "volume" && !inUse:
-		reason = "no running container uses the volume, so it cannot be checked for NFS or a bind mount"
-	case m.Type == "bind" && !inUse && model.OftenMounted(src):
-		reason = "no running container uses the path, and it may be mounted on demand"
-	case m.Type == "volume" && model.Below(src, "/var/snap"):
-		reason = "the Docker snap mounts volumes in its own namespace"
-	case m.Type == "bind" && len(others) > 0:
-		reason = "the path may contain a symbolic link to " + show.Few(others) + ", which is not backed up"
+		return model.BackupUnknown, "the guest's mount table could not be read, so the data may be on NFS or a bind mount"
+	case nested != "":
+		return model.BackupUnknown, "another filesystem is mounted at " + nested + " and may not be backed up"
+	case where.doubt != "":
+		return model.BackupUnknown, where.doubt
 	}
-	return show.If(reason != "", model.BackupUnknown), reason
+	return "", ""
 }
 
-// archived ends the chain: what vzdump leaves out, the newest archive, and whether
-// the data can be older than that. made is when the oldest container that has the
-// mount was made: nothing else tells the age of the data.
-func (g GuestFiles) archived(b *model.MountBackup, src string, made *time.Time) (verdict, reason string) {
+// secondPath returns where a bind mount on the same disk shows an excluded path again, or "". In suspend mode, vzdump
+// copies the running guest's tree, and so passes such a mount.
+func (g GuestFiles) secondPath(name string, disk model.GuestPart, all []model.GuestPart) string {
+	for _, bind := range all {
+		above := model.MountAt(path.Dir(bind.Target), g.Mounts)
+		if !bind.Inside || bind.Key != disk.Key || above == nil || above.Device != disk.Device {
+			continue
+		}
+		origin := model.PathOnDisk(bind.Target, g.Mounts, all)
+		if origin == "" || !model.Below(name, origin) {
+			continue
+		}
+		second := path.Join(bind.Target, strings.TrimPrefix(name, origin))
+		verdict, _ := g.leftOut(&model.MountBackup{}, second)
+		if verdict != model.BackupNo {
+			return second
+		}
+	}
+	return ""
+}
+
+// onForeignFilesystem judges a container's mount whose filesystem the guest's own table lacks.
+func onForeignFilesystem(b *model.MountBackup, m blockdevices.Mount) (verdict, reason string) {
+	outside := model.OutsideDisks(m.Type)
+	if outside == "" {
+		return model.BackupUnknown, "its filesystem (" + show.ID(m.Type) + ") could not be traced to a disk of the guest"
+	}
+	b.Cause = model.ExcludedGuestMount
+	return model.BackupNo, "it is on " + outside + ", which vzdump skips"
+}
+
+// isCovered reports whether the guest shows another filesystem than the container at the place of its data.
+func (g GuestFiles) isCovered(where dataLocation) bool {
+	top := model.MountAt(where.path, g.Mounts)
+	return where.mounts != nil && top != nil && top.Device != where.mounts[0].Device
+}
+
+// nestedInContainer names a mount point below a path of an LXC guest that the newest backup may lack, or is "".
+func (g GuestFiles) nestedInContainer(where dataLocation, all []model.GuestPart) string {
+	elsewhere := model.PartElsewhere(where.path, all)
+	if elsewhere != "" {
+		return elsewhere
+	}
+	for _, p := range all {
+		if p.Target != where.path && model.Below(p.Target, where.path) && g.isNewPart(p) {
+			return show.Clean(p.Target)
+		}
+	}
+	for _, m := range where.mounts {
+		if model.PathInGuest(m.GuestMount, g.Mounts, all) == "" && m.Device != where.mounts[0].Device {
+			return show.Clean(m.Target) + " in the container"
+		}
+	}
+	return ""
+}
+
+// archived ends the chain: what vzdump leaves out of a path, and the newest archive. It calls doubt only if there
+// is an archive, to learn why that may lack the data.
+func (g GuestFiles) archived(b *model.MountBackup, src string, doubt func() string) (verdict, reason string) {
 	r := g.Backup
 	if r == nil {
 		return model.BackupUnknown, "the cluster's storages and backup jobs could not be read"
 	}
 	if g.Kind == "lxc" {
-		if verdict, reason = g.leftOut(b, src); verdict != "" {
-			return verdict, reason
-		}
+		verdict, reason = g.leftOut(b, src)
 	}
 	switch {
+	case verdict == model.BackupNo:
+		return verdict, reason
 	case r.Newest == nil && r.Verdict == model.BackupNever:
 		b.NoFinding = true
 		return model.BackupNo, r.Reason + show.If(r.Covered == model.NotCovered, "; the guest is not in any backup job")
+	case verdict != "":
+		return verdict, reason
 	case r.Newest == nil:
 		return model.BackupUnknown, cmp.Or(r.Reason, "the backups with this VMID may belong to another guest")
 	case g.Kind == "lxc" && b.GuestVolume != "rootfs" && !r.Held[b.GuestVolume]: // backup=1 may be younger than the archive
 		return model.BackupUnknown, "the log of the newest backup does not show whether it includes " + b.GuestVolume
-	case made == nil || made.After(*r.Newest):
-		return model.BackupUnknown, "the newest backup is " + show.Long(*r.NewestAgeS) +
-			" old, and the containers that use it were created later, so the data may be newer"
-	case g.Kind != "lxc" && g.untraced(b, g.traced) != "":
-		return model.BackupUnknown, g.untraced(b, g.traced)
-	case g.ObeysPxarExcludes() && g.Excludes.Doubt(src) != "":
-		return model.BackupUnknown, g.Excludes.Doubt(src)
+	}
+	reason = doubt()
+	if reason == "" && g.ObeysPxarExcludes() {
+		reason = g.Excludes.Doubt(src)
+	}
+	if reason != "" {
+		return model.BackupUnknown, reason
 	}
 	b.Archive, b.ArchiveAt, b.ArchiveAgeS = r.NewestVolume, r.NewestAt, r.NewestAgeS
 	if g.ObeysPxarExcludes() {

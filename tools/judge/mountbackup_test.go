@@ -121,6 +121,9 @@ func TestBackupOfAContainersMount(t *testing.T) {
 			v.Runs = map[int]*model.BackupRun{101: {Type: "lxc", Result: "ok", At: show.Ptr(ago(13)), Disks: map[string]bool{"rootfs": true, "mp1": true, "mp5": true, "mp7": true}}}
 			g.Judge(judge.Judge{}.Backups(v), v.Guests[0])
 			g.Mounts = filesMounts
+			if tc.m.Type == "volume" {
+				g.Paths = oldDirectories(tc.m.Source)
+			}
 			b := judge.BackupOf(tc.m, true, long, g)
 			if b.InBackup != tc.want || b.GuestVolume != tc.on || !strings.Contains(b.Reason, tc.says) {
 				t.Errorf("%+v", b)
@@ -150,6 +153,7 @@ func TestTheNewestBackupMayBeOlderThanTheSetting(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			g, v := backedUp(t, "lxc", filesCT, 13, 38)
 			g.Mounts, v.Runs = filesMounts, map[int]*model.BackupRun{101: &tc.run}
+			g.Paths = oldDirectories(docs.Source, root.Source)
 			g.Judge(judge.Judge{}.Backups(v), v.Guests[0])
 			if got := judge.BackupOf(docs, true, long, g); got.InBackup != tc.ofDocs {
 				t.Errorf("the mount point: %+v", got)
@@ -278,6 +282,7 @@ func TestExcludePath(t *testing.T) {
 		{nil, []string{"/opt/stacks"}, "unknown"}, // one of two jobs
 	} {
 		g, v := backedUp(t, "lxc", "rootfs: local:130/vm-130-disk-0.raw,size=8G\n", 5)
+		g.Paths = oldDirectories(src)
 		v.Sites["a"].Defaults.ExcludePath = tc.defaults
 		v.Jobs = append(v.Jobs, parse.BackupJob{ID: "second", Enabled: true, All: true, Schedule: "03:30", Storage: "nas", ExcludePath: tc.job})
 		g.Judge(judge.Judge{}.Backups(v), v.Guests[0])
@@ -310,6 +315,7 @@ func FuzzBackupOf(f *testing.F) {
 	bare, _ := backedUp(f, "lxc", filesCT)
 	whole.Mounts, bare.Mounts = filesMounts, filesMounts
 	f.Fuzz(func(t *testing.T, src string, inUse bool, kind string) {
+		whole.Paths = oldDirectories(src)
 		m := parse.ContainerMount{Type: kind, Source: src, Driver: "local"}
 		b := judge.BackupOf(m, inUse, long, whole)
 		switch b.InBackup {

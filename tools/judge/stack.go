@@ -168,7 +168,7 @@ func MountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 		inUse  bool
 		first  *time.Time // when the oldest container that has it was made
 		uses   []model.MountUse
-		traced []blockdevices.Mount
+		traces [][]blockdevices.Mount // one for each running container
 	}
 	var all []mount
 	for _, c := range rows {
@@ -184,8 +184,9 @@ func MountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 				all, i = append(all, mount{ContainerMount: m}), len(all)
 			}
 			all[i].inUse = all[i].inUse || d.State == parse.StateRunning || d.State == parse.StatePaused
-			if all[i].traced == nil {
-				all[i].traced = files.VM.At(c.ID, m.Destination)
+			traced := files.Tables.At(c.ID, m.Destination, d.Mounts)
+			if traced != nil {
+				all[i].traces = append(all[i].traces, traced)
 			}
 			if d.Created != nil && (all[i].first == nil || d.Created.Before(*all[i].first)) {
 				all[i].first = d.Created
@@ -195,13 +196,12 @@ func MountsOf(rows []model.Container, files GuestFiles) []model.StackMount {
 	}
 	out := []model.StackMount{}
 	for _, m := range all {
-		files.traced = m.traced
 		show.Sort(m.uses, func(a, b model.MountUse) int {
 			return cmp.Or(strings.Compare(a.Container, b.Container), strings.Compare(a.Destination, b.Destination))
 		})
 		out = append(out, model.StackMount{
 			Type: show.Clean(m.Type), Volume: show.Clean(m.Name), Anonymous: m.Anonymous, Source: show.Clean(m.Source), Driver: show.Clean(m.Driver),
-			MountBackup: BackupOf(m.ContainerMount, m.inUse, m.first, files), UsedBy: m.uses,
+			MountBackup: files.backupOfAll(m.ContainerMount, m.inUse, m.first, m.traces), UsedBy: m.uses,
 		})
 	}
 	show.Sort(out, func(a, b model.StackMount) int {

@@ -11,12 +11,12 @@ import (
 	"pvelens/tools/show"
 )
 
-// onVM leaves the verdict open where backups contain the disks of a path. own are the mounts of [blockdevices.VMMounts.At].
+// onVM leaves the verdict open where backups contain the disks of a path. own are the mounts of [blockdevices.Tables.At].
 func (g GuestFiles) onVM(b *model.MountBackup, own []blockdevices.Mount) (verdict, reason string) {
 	in, out := model.InBackups("qemu", g.Config.Current)
 	var trace model.DiskTrace
 	if own != nil {
-		trace = model.TraceToDisks(own[0], g.VM.Layout, g.Config.Current)
+		trace = model.TraceToDisks(own[0], g.Tables.Layout, g.Config.Current)
 	}
 	skipped := show.Only(trace.Keys, func(key string) bool { return slices.Contains(out, key) })
 	switch {
@@ -44,25 +44,37 @@ func (g GuestFiles) onVM(b *model.MountBackup, own []blockdevices.Mount) (verdic
 }
 
 // untraced says why a path in a VM is not proven to be in the newest backup, although its disks are backed up, or is "".
-func (g GuestFiles) untraced(b *model.MountBackup, own []blockdevices.Mount) string {
+func (g GuestFiles) untraced(b *model.MountBackup, where dataLocation) string {
 	const backedUp = "the VM's disks are backed up, but "
 	switch {
-	case g.isWholeDisk:
-		return g.notInNewest([]string{b.GuestVolume})
-	case own == nil && g.VM.Mounts == nil:
+	case where.mounts == nil:
 		return backedUp + "its mounts were not read; the path may be on a network filesystem"
-	case own == nil:
-		return backedUp + "no running container shows where the path leads"
+	case where.doubt != "":
+		return backedUp + where.doubt
 	}
-	if trace := model.TraceToDisks(own[0], g.VM.Layout, g.Config.Current); trace.Keys == nil && !trace.OnAnyOwnDisk {
-		return backedUp + "its filesystem (" + show.ID(own[0].Type) + ") could not be traced to one of them"
+	own := where.mounts[0]
+	trace := model.TraceToDisks(own, g.Tables.Layout, g.Config.Current)
+	if trace.Keys == nil && !trace.OnAnyOwnDisk {
+		return backedUp + "its filesystem (" + show.ID(own.Type) + ") could not be traced to one of them"
 	}
-	for _, below := range own[1:] {
-		if below.Device != own[0].Device {
+	for _, below := range where.mounts[1:] {
+		if below.Device != own.Device && !g.isInNewest(below) {
 			return "another filesystem is mounted at " + show.ID(below.Target) + " and may not be backed up"
 		}
 	}
 	return g.notInNewest(strings.Split(b.GuestVolume, ","))
+}
+
+// isInNewest reports whether the newest backup of a VM is known to have all disks that a filesystem may be on.
+func (g GuestFiles) isInNewest(m blockdevices.Mount) bool {
+	in, out := model.InBackups("qemu", g.Config.Current)
+	trace := model.TraceToDisks(m, g.Tables.Layout, g.Config.Current)
+	keys := trace.Keys
+	if trace.OnAnyOwnDisk {
+		keys = slices.Concat(in, out)
+	}
+	isSkipped := func(key string) bool { return slices.Contains(out, key) }
+	return len(keys) > 0 && !slices.ContainsFunc(keys, isSkipped) && g.notInNewest(keys) == ""
 }
 
 // notInNewest is "" if the newest backup of a VM is known to have some of its disks.

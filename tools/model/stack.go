@@ -2,7 +2,6 @@ package model
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/netip"
 	"regexp"
@@ -376,6 +375,8 @@ type MountBackup struct {
 	Cause   ExclusionCause `json:"-"`
 	// GuestTarget is where GuestVolume is mounted in the guest.
 	GuestTarget string `json:"-"`
+	// ToSearch is a path in the guest whose symlinks or age could change the verdict.
+	ToSearch string `json:"-"`
 }
 
 // WithoutGuest judges what no guest's disk holds, or what only a driver knows.
@@ -421,6 +422,8 @@ type GuestPart struct {
 	Cause    ExclusionCause
 	Inside   bool // mounted by the guest itself
 	Pending  bool // configured, but not mounted: what is there now lies elsewhere
+	// Device is that of the mount table, or "".
+	Device string
 }
 
 // PartsOf are the parts of a container, the longest path first: those of its configuration,
@@ -471,10 +474,11 @@ func mountedParts(set []GuestPart, mounts []parse.GuestMount) []GuestPart {
 		d := cmp.Or(Find(disks, func(d disk) bool { return d.Target == m.Target }),
 			Find(disks, func(d disk) bool { return d.on.Device == m.Device && Below(m.Root, d.on.Root) }))
 		if d == nil {
-			return GuestPart{Target: m.Target, Inside: true, Cause: ExcludedGuestMount, Excluded: "a filesystem mounted inside the guest, which vzdump skips"}
+			return GuestPart{Target: m.Target, Device: m.Device, Inside: true, Cause: ExcludedGuestMount, Excluded: "a filesystem mounted inside the guest, which vzdump skips"}
 		}
 		p := d.GuestPart
 		p.Target, p.Inside = m.Target, p.Target != m.Target
+		p.Device = m.Device
 		return p
 	})
 }
@@ -485,12 +489,18 @@ func PartOf(path string, all []GuestPart) (p GuestPart, problem string) {
 	switch {
 	case i < 0:
 		return p, "the path is in neither the guest's configuration nor its mount table"
-	case len(show.Only(all, func(p GuestPart) bool { return p.Target == all[i].Target })) > 1:
+	case slices.ContainsFunc(all, all[i].competesWith):
 		return p, "several filesystems are mounted at " + show.ID(all[i].Target)
 	case all[i].Pending:
 		return p, all[i].Key + " is not mounted in the guest, so the data is stored elsewhere"
 	}
 	return all[i], ""
+}
+
+// competesWith reports whether another filesystem is mounted at the same place, and backups may contain one of the two.
+func (p GuestPart) competesWith(other GuestPart) bool {
+	isSame := p.Device == other.Device && p.Key == other.Key
+	return p.Target == other.Target && !isSame && (p.Cause == 0 || other.Cause == 0)
 }
 
 // PartElsewhere names the first place below a path where another part of the
@@ -516,24 +526,27 @@ func (p GuestPart) ofSystem() bool {
 		return strings.HasPrefix(p.Target, "/dev/")
 	}
 	tmpfs := p.Target == "/tmp" || p.Target == "/var/tmp" // /tmp is one by default since Debian 13
-	runtimes := []string{"/overlay2/", "/overlay/", "/containers/", "/overlay-containers/", "/rootfs/overlayfs/", "/netns/"}
+	runtimes := []string{"/overlay2/", "/overlay/", "/containers/", "/overlay-containers/", "/rootfs/overlayfs/", "/netns/", "/zfs/graph/"}
 	return tmpfs || BelowAny(p.Target, []string{"/proc", "/sys", "/dev", "/run", "/var/run", "/var/lib/lxcfs"}) ||
 		!strings.Contains(p.Target, "/volumes/") && slices.ContainsFunc(runtimes, func(part string) bool { return strings.Contains(p.Target, part) })
 }
 
-// Elsewhere names what no backup contains and a symbolic link could lead to: parts
-// of the guest, and filesystems that are mounted inside it.
-func Elsewhere(all []GuestPart) []string {
-	var out []string
-	for _, p := range all {
-		switch {
-		case p.Excluded == "" || p.ofSystem() || p.Inside && (p.Key != "" || strings.Contains(p.Target, "/volumes/")):
-		case p.Inside:
-			out = append(out, show.ID(p.Target)+" (mounted inside)")
-		default:
-			out = append(out, fmt.Sprintf("%s (%s)", show.ID(p.Target), p.Key))
+// IsOutsideBackups reports whether people can keep files on the part that no backup contains.
+func (p GuestPart) IsOutsideBackups() bool {
+	isOfOneVolume := p.Inside && strings.Contains(p.Target, "/volumes/")
+	return p.Excluded != "" && !p.ofSystem() && !isOfOneVolume
+}
+
+// UnconfiguredDisks returns the mount points of the disks that an LXC guest has beside those of its configuration.
+func UnconfiguredDisks(s parse.GuestSettings, mounted []parse.SystemMount) (targets []string) {
+	configured := PartsOf(s, nil)
+	for _, m := range mounted {
+		isConfigured := slices.ContainsFunc(configured, func(p GuestPart) bool { return show.Clean(p.Target) == m.Target })
+		isDisk := !m.IsShare() && m.Type != "autofs"
+		isOfSystem := GuestPart{Target: m.Target, Inside: true}.ofSystem()
+		if isDisk && !isConfigured && !isOfSystem {
+			targets = show.AppendOnce(targets, m.Target)
 		}
 	}
-	slices.Sort(out)
-	return out
+	return targets
 }

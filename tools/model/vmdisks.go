@@ -69,14 +69,18 @@ func keyOfDisk(disk string, config parse.GuestSettings) (key string) {
 
 // isEmulatedDisk is false if the disk could be on a controller that is passed through, or has left the configuration.
 func isEmulatedDisk(disk string, config parse.GuestSettings) bool {
-	hasPCIDevice := slices.ContainsFunc(config.Devices, func(d parse.PassedDevice) bool { return strings.HasPrefix(d.Key, "hostpci") })
 	switch {
 	case !onPCI.MatchString(disk), strings.Contains(disk, "/usb"), virtioSCSIDisk.MatchString(disk), virtioBlockDisk.MatchString(disk):
 		return false
 	case strings.Contains(disk, "/virtio"):
 		return true
 	}
-	return !hasPCIDevice
+	return len(PCIDevices(config)) == 0
+}
+
+// PCIDevices returns those that are passed through to a VM.
+func PCIDevices(config parse.GuestSettings) []parse.PassedDevice {
+	return show.Only(config.Devices, func(d parse.PassedDevice) bool { return strings.HasPrefix(d.Key, "hostpci") })
 }
 
 // OutsideDisks describes a type of filesystem whose files are on another machine, or is "".

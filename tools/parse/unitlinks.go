@@ -10,6 +10,8 @@ import (
 type UnitLinks struct {
 	// Enabled lists the services that start at boot.
 	Enabled []string
+	// EnabledAt holds the Unix time at which each of those was enabled.
+	EnabledAt map[string]int64
 	// Started holds the Unix time at which each active service last started.
 	Started map[string]int64
 	// OpenRC is the state of a container that uses OpenRC instead.
@@ -35,11 +37,13 @@ func ContainerUnitLinks(out []byte) (map[string]UnitLinks, []Note, error) {
 		links := all[pid]
 		if links.Started == nil {
 			links.Started = map[string]int64{}
+			links.EnabledAt = map[string]int64{}
 		}
 		if m[3] != "" {
 			links.Started[unit] = *parseInt(m[1])
 		} else {
 			links.Enabled = append(links.Enabled, unit)
+			links.EnabledAt[unit] = *parseInt(m[1])
 		}
 		all[pid] = links
 		return true

@@ -41,10 +41,13 @@ func Apps(s *session.Session, j judge.Judge, from AppSources) ([]apps.App, []*ju
 		places[p.Place.Subject("")] = p
 	}
 	hosts := show.Only(from.Hosts, func(h services.Host) bool { return places[h.Subject] != nil })
+	onNode := maps.Collect(show.Groups(hosts, func(h services.Host) string { return h.Cluster + "/" + h.Node }))
 	all, findings := []apps.App{}, []*judge.Finding(nil)
 	for _, m := range concurrent.Each(hosts, func(h services.Host) *appMachine {
 		m := &appMachine{Machine: apps.MachineOf(h), builder: b, children: children, from: from, judge: j, place: places[h.Subject]}
-		m.addAll(m.read(s))
+		natives := m.read(s, onNode[h.Cluster+"/"+h.Node])
+		m.settleDoubts(s, natives)
+		m.addAll(natives)
 		return m
 	}) {
 		all, findings = append(all, m.apps...), append(findings, m.findings...)
@@ -64,13 +67,15 @@ type appMachine struct {
 
 	files     judge.GuestFiles
 	databases map[string]model.DatabaseSearch
+	// installedLater names the applications outside containers that may be younger than the newest backup.
+	installedLater []string
 
 	apps     []apps.App
 	findings []*judge.Finding
 }
 
-// read sends all further commands for the machine at once.
-func (m *appMachine) read(s *session.Session) (natives []apps.Native) {
+// read sends all further commands for the machine at once. neighbours are all guests of its node.
+func (m *appMachine) read(s *session.Session, neighbours []services.Host) (natives []apps.Native) {
 	guest := m.place.Guest
 	m.files = judge.GuestFiles{Host: guest == nil}
 	reads := []func(){
@@ -78,23 +83,27 @@ func (m *appMachine) read(s *session.Session) (natives []apps.Native) {
 		func() { m.databases = appread.SearchDatabases(s, m.place, m.Host) },
 	}
 	// Only readBackups may touch m.files until all reads have ended.
-	var vmMounts blockdevices.VMMounts
+	var tables blockdevices.Tables
 	var lxcMounts []parse.GuestMount
+	var unmounted []parse.SystemMount
 	if guest != nil {
 		_ = m.place.Reach() // before the reads share the place; each of them meets the failure again
 		m.files.Kind, m.files.Config = guest.Type, guest.Config
 		reads = append(reads,
 			func() { m.readBackups(s) },
-			func() { vmMounts = appread.ReadVMMounts(s, m.place, m.Host) },
+			func() { tables = appread.ReadTables(s, m.place, m.Host, neighbours) },
+			func() { unmounted = appread.ReadUnmounted(s, m.place, m.Host) },
 			func() {
-				if m.Kind == services.LXC && len(m.Runtimes) > 0 {
+				if m.needsOwnTable() {
 					lxcMounts = docker.ReadGuestMounts(s, m.place)
 				}
 			},
 		)
 	}
 	concurrent.Together(reads...)
-	m.files.VM, m.files.Mounts = vmMounts, lxcMounts
+	m.files.Tables = tables
+	m.files.Mounts = lxcMounts
+	m.files.Unmounted = unmounted
 	return natives
 }
 
@@ -129,11 +138,8 @@ func (m *appMachine) addAll(natives []apps.Native) {
 }
 
 func (m *appMachine) addWithOwnData(app apps.App) {
-	mounts := show.Each(m.Mounts, func(mount services.Mount) parse.SystemMount {
-		return parse.SystemMount{Target: mount.Target, Type: mount.Type}
-	})
 	app.Where, app.InBackup = m.place.Place.Where, apps.MaybeBackedUp
-	for _, data := range m.files.OwnData(mounts) {
+	for _, data := range m.ownData(app.Name) {
 		app.AddData(data.Path, data.MountBackup, "")
 	}
 	m.apps = append(m.apps, app)

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
+	"pvelens/tools/collect/batches"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/vm"
-	"pvelens/tools/concurrent"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/blockdevices"
@@ -54,33 +54,58 @@ func runFind(s *session.Session, place *docker.DockerPlace, command string, pids
 	return out.Stdout, err
 }
 
-// ReadVMMounts reads the mounts of a running VM and of its containers. It is zero for any other machine.
-func ReadVMMounts(s *session.Session, place *docker.DockerPlace, h services.Host) blockdevices.VMMounts {
-	if h.Kind != services.VM || !h.Has(services.ProcessesPart) || docker.FindFallbackHost(s, place.Guest) != nil {
-		return blockdevices.VMMounts{}
+// ReadTables reads the mounts of a running guest's containers, and of a VM itself. One command serves an LXC guest
+// and its neighbours, the other guests of its node.
+func ReadTables(s *session.Session, place *docker.DockerPlace, h services.Host, neighbours []services.Host) blockdevices.Tables {
+	if !h.Has(services.ProcessesPart) || docker.FindFallbackHost(s, place.Guest) != nil {
+		return blockdevices.Tables{}
 	}
-	pids := containerPIDs(h, func(s services.Service) bool { return len(s.Container.Mounts) > 0 })
-	out := runForProcesses(s, place, "mount-devices", append(slices.Collect(maps.Values(pids)), blockdevices.Init))
-	return blockdevices.VMMounts{Layout: blockdevices.Parse(out), PIDs: pids}
+	tables := blockdevices.Tables{PIDs: containerPIDs(h, hasMounts)}
+	switch {
+	case h.Kind == services.VM:
+		pids := append(slices.Collect(maps.Values(tables.PIDs)), blockdevices.Init)
+		tables.Layout = blockdevices.Parse(runForProcesses(s, place, "mount-devices", pids))
+	case h.Kind == services.LXC && len(tables.PIDs) > 0 && place.Reach() == nil:
+		tables.Mounts = readFromNode(s, place, h, neighbours)
+	}
+	return tables
+}
+
+func hasMounts(s services.Service) bool { return len(s.Container.Mounts) > 0 }
+
+func readFromNode(s *session.Session, place *docker.DockerPlace, h services.Host, neighbours []services.Host) map[procfs.PID][]blockdevices.Mount {
+	byName := map[string]procfs.PID{}
+	for _, guest := range append([]services.Host{h}, neighbours...) {
+		if guest.Kind != services.LXC || !guest.Has(services.MountsPart) && guest.Subject != h.Subject {
+			continue
+		}
+		for _, pid := range containerPIDs(guest, hasMounts) {
+			byName[strconv.Itoa(int(pid))] = pid
+		}
+	}
+	own := slices.Collect(maps.Values(containerPIDs(h, hasMounts)))
+	parser := func(out []byte) (blockdevices.Layout, []parse.Note, error) { return blockdevices.Parse(out), nil, nil }
+	mounts := map[procfs.PID][]blockdevices.Mount{}
+	for batch := range slices.Chunk(slices.Sorted(maps.Keys(byName)), session.MaxInits) {
+		for _, name := range batch {
+			pid := byName[name]
+			if !slices.Contains(own, pid) {
+				continue
+			}
+			layout, err := batches.HearInBatch(s, place.Entry, "lxc-container-mounts", parser, batch, name, h.VMID) // which sends a batch once
+			s.Tolerate(place.ProblemNode(), err)
+			mounts[pid] = layout.Mounts[pid]
+		}
+	}
+	return mounts
 }
 
 // ReadContainerMounts returns the mount tables of a guest's running containers that have a volume or a bind mount, by their IDs.
 func ReadContainerMounts(s *session.Session, place *docker.DockerPlace, h services.Host) map[string][]parse.GuestMount {
-	tables := map[string][]parse.GuestMount{}
-	inVM := ReadVMMounts(s, place, h)
-	for id, pid := range inVM.PIDs {
-		tables[id] = show.Each(inVM.Mounts[pid], func(m blockdevices.Mount) parse.GuestMount { return m.GuestMount })
+	tables := ReadTables(s, place, h, nil)
+	byID := map[string][]parse.GuestMount{}
+	for id, pid := range tables.PIDs {
+		byID[id] = tables.Of(pid)
 	}
-	if h.Kind != services.LXC || docker.FindFallbackHost(s, place.Guest) != nil || place.Reach() != nil {
-		return tables
-	}
-	pids := containerPIDs(h, func(s services.Service) bool { return len(s.Container.Mounts) > 0 })
-	ids := slices.Sorted(maps.Keys(pids))
-	for i, table := range concurrent.Each(ids, func(id string) []parse.GuestMount {
-		table, _ := session.Hear(s, place.Entry, "lxc-mountinfo", parse.GuestMounts, strconv.Itoa(int(pids[id])), place.Vmid()) // it may have ended
-		return table
-	}) {
-		tables[ids[i]] = table
-	}
-	return tables
+	return byID
 }

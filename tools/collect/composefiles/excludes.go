@@ -11,12 +11,12 @@ func FindPxarExcludes(s *session.Session, p *docker.DockerPlace) ([]string, erro
 	if !p.HasRootDocker() {
 		return nil, nil
 	}
+	m, err := searchComposeFiles(s, p, usualSearch(p))
 	var sources []string
 	for _, c := range p.Containers {
 		for _, mount := range c.Mounts {
-			sources = append(sources, mount.Source+"/")
+			sources = append(sources, m.Search.Links.Resolve(mount.Source)+"/")
 		}
 	}
-	m, err := searchComposeFiles(s, p, usualSearch(p))
 	return withMounts(s, p, m.Search, usualSearch(p), func() []string { return sources }).PxarExcludes, err
 }

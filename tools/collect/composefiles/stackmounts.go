@@ -29,7 +29,7 @@ func withMounts(s *session.Session, p *docker.DockerPlace, search stackfiles.Sea
 	files := paths()
 	mounts := show.Only(search.LocalMounts, func(mount string) bool {
 		holds := func(file string) bool { return strings.HasPrefix(file, mount+"/") }
-		return slices.ContainsFunc(files, holds) && mountValues(mount) != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)
+		return slices.ContainsFunc(files, holds) && StartAt(p.Guest.Type, p.Guest.Config.Current, mount) != nil
 	})
 	mounts = mounts[:min(len(mounts), mostMounts)]
 	found := concurrent.Each(mounts, func(mount string) stackfiles.Search {
@@ -55,6 +55,15 @@ func knownComposeFiles(s *session.Session, p *docker.DockerPlace) (files []strin
 		files = append(files, stack.Files...)
 	}
 	return files
+}
+
+// StartAt returns the parameters with which a search starts at a guest's mount point, or nil if it cannot or
+// could wake a disk.
+func StartAt(guestType string, config parse.GuestSettings, mount string) []string {
+	if !isOnRootStorage(guestType, config, mount) {
+		return nil
+	}
+	return mountValues(mount)
 }
 
 // mountValues returns nil for a mount point at which the command cannot start.

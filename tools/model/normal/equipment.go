@@ -41,6 +41,16 @@ func (e equipment) unplugged() equipment {
 	return e
 }
 
+// ExpectedMounts returns those that the last scan has seen or missed, unless the owner has accepted their loss.
+func (r Record) ExpectedMounts() (mounts []services.Mount) {
+	for _, e := range r.Mounts {
+		if !e.accepted() && (e.MissingSince.IsZero() || e.lost()) {
+			mounts = append(mounts, services.Mount{Target: e.ID, Type: e.Name, Server: e.Server})
+		}
+	}
+	return mounts
+}
+
 func (c *comparison) compareMounts(before []equipment) []equipment {
 	if !c.host.Has(services.MountsPart) {
 		return before

@@ -1,4 +1,4 @@
-// Package blockdevices parses a VM's mount tables together with the block devices behind them.
+// Package blockdevices parses the mount tables of processes, in a VM together with the block devices behind them.
 package blockdevices
 
 import (
@@ -30,7 +30,7 @@ type Layout struct {
 
 var mountLine = regexp.MustCompile(`^/proc/(\d{1,7})/mountinfo:(.*)$`)
 
-// Parse reads the output of qemu-mount-devices. It leaves out what it cannot read, which then has no disk.
+// Parse reads the output of qemu-mount-devices or lxc-container-mounts. It leaves out what it cannot read, which then has no disk.
 //
 //	device 8:1 ../../devices/pci0000:00/0000:00:05.0/virtio1/host2/target2:0:0/2:0:0:0/block/sda/sda1
 //	part dm-0/slaves/sda1
@@ -104,22 +104,62 @@ func (m Mount) HoldsFiles() bool {
 	return slices.Contains([]string{"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "ntfs3", "exfat", "fuseblk"}, m.Type)
 }
 
-// VMMounts are the mounts that were read inside a VM. A container's own table shows where its paths lead, whatever
-// symbolic links they pass.
-type VMMounts struct {
+// Tables are the mounts of a guest's running containers, and of a VM itself. A container's own table shows where
+// its paths lead, whatever symbolic links they pass.
+type Tables struct {
 	Layout
 	// PIDs has a process of each running container, by its ID.
 	PIDs map[string]procfs.PID
 }
 
-// At returns the mount on top of a container's path, followed by those below that path, or nil.
-func (v VMMounts) At(containerID, destination string) (found []Mount) {
-	for _, m := range v.Mounts[v.PIDs[containerID]] {
-		if m.Target == path.Clean(destination) {
+// Of returns the table of a process, without the types.
+func (t Tables) Of(pid procfs.PID) (table []parse.GuestMount) {
+	for _, m := range t.Mounts[pid] {
+		table = append(table, m.GuestMount)
+	}
+	return table
+}
+
+// At returns the mount on top of a container's path, followed by those that it has brought along below that path,
+// or nil. all are the container's configured mounts.
+func (t Tables) At(containerID, destination string, all []parse.ContainerMount) (found []Mount) {
+	destination = path.Clean(destination)
+	isOfAnother := func(m Mount) bool {
+		return slices.ContainsFunc(all, func(other parse.ContainerMount) bool {
+			inner := path.Clean(other.Destination)
+			return isBelow(inner, destination) && (m.Target == inner || isBelow(m.Target, inner))
+		})
+	}
+	for _, m := range t.Mounts[t.PIDs[containerID]] {
+		if m.Target == destination {
 			found = []Mount{m}
-		} else if found != nil && strings.HasPrefix(m.Target, path.Clean(destination)+"/") && m.Type != "tmpfs" {
+		} else if found != nil && isBelow(m.Target, destination) && m.Type != "tmpfs" && !isOfAnother(m) {
 			found = append(found, m)
 		}
 	}
 	return found
+}
+
+// OfGuestAt returns the mount of a VM that holds a path, followed by the disks and shares below that path, or nil.
+func (t Tables) OfGuestAt(name string) []Mount {
+	var top *Mount
+	var below []Mount
+	for _, m := range t.Mounts[Init] {
+		holds := m.Target == name || isBelow(name, m.Target)
+		mayHaveData := m.HoldsFiles() || m.Type == "autofs" || parse.SystemMount{Type: m.Type}.IsShare()
+		if holds && (top == nil || len(m.Target) >= len(top.Target)) {
+			top = &m
+		} else if isBelow(m.Target, name) && mayHaveData {
+			below = append(below, m)
+		}
+	}
+	if top == nil {
+		return nil
+	}
+	return append([]Mount{*top}, below...)
+}
+
+// isBelow is false for the directory itself.
+func isBelow(name, directory string) bool {
+	return name != directory && strings.HasPrefix(name, strings.TrimSuffix(directory, "/")+"/")
 }

@@ -20,7 +20,7 @@ var otherSearches = []string{
 	"lxc-nginx-routes", "lxc-nginx-sites", "lxc-traefik-config",
 	"lxc-dhcp-kea", "lxc-dhcp-adguard", "lxc-dhcp-records",
 	"api-log", "backup-log-details", "blocked-threads", "disk-activity", "firewall-options",
-	"lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
+	"lxc-container-mounts", "lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
 	"lxc-runtime-traces", "lxc-unit-links", "mail-queue", "member-keys", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "qemu-host-keys", "replication-errors",
 	"pbs-tasks", "host-package-log", "lxc-package-log", "qemu-package-log",

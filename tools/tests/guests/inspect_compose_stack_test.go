@@ -37,9 +37,8 @@ func verdicts(s *judge.Stack) map[string]string {
 // a backup.
 func TestTheChainNeedsEverySource(t *testing.T) {
 	const rootOnly = "701 612 7:1 / /\n"
-	// A link of a bind mount may lead to the folders of the node that are mounted in
-	// the guest, so it is never yes here.
-	yes := map[string]string{"media_dbdata": "yes", "media_jellyfin_config": "yes", "/srv/mediabind": "unknown", "tmpfs": "no"}
+	// The guest has folders of the node, but the container's table shows that its bind mount leads to none.
+	yes := map[string]string{"media_dbdata": "yes", "media_jellyfin_config": "yes", "/srv/mediabind": "yes", "tmpfs": "no"}
 	young := fixtures.Answer{Stdout: []byte(`[{"content":"backup","ctime":1795971000,"format":"tar.zst","size":912345678,"subtype":"lxc","vmid":102,"volid":"usb-backup:backup/vzdump-lxc-102-2026_11_29-17_50_00.tar.zst"}]`)}
 	all := func(v string) map[string]string {
 		return map[string]string{"media_dbdata": v, "media_jellyfin_config": v, "/srv/mediabind": v, "tmpfs": "no"}
@@ -55,15 +54,15 @@ func TestTheChainNeedsEverySource(t *testing.T) {
 		{"no mount table", map[string]fixtures.Answer{"lxc-mountinfo+102": failed}, all("unknown")},
 		{"a cut mount table", map[string]fixtures.Answer{"lxc-mountinfo+102": {Stdout: []byte(rootOnly + "702 701 253:1 /srv")}}, all("unknown")},
 		{"docker's root on a bind mount", map[string]fixtures.Answer{"lxc-mountinfo+102": {Stdout: []byte(rootOnly + "702 701 253:1 /srv/photos /mnt/photos\n703 701 253:1 /srv/photos/docker /var/lib/docker\n")}},
-			map[string]string{"media_dbdata": "no", "media_jellyfin_config": "no", "/srv/mediabind": "unknown", "tmpfs": "no"}},
+			map[string]string{"media_dbdata": "no", "media_jellyfin_config": "no", "/srv/mediabind": "yes", "tmpfs": "no"}},
 		{"one volume is NFS", map[string]fixtures.Answer{"lxc-mountinfo+102": {Stdout: []byte(rootOnly + "709 701 0:77 / /var/lib/docker/volumes/media_dbdata/_data\n")}},
-			map[string]string{"media_dbdata": "no", "media_jellyfin_config": "yes", "/srv/mediabind": "unknown", "tmpfs": "no"}},
+			map[string]string{"media_dbdata": "no", "media_jellyfin_config": "yes", "/srv/mediabind": "yes", "tmpfs": "no"}},
 		{"no jobs, no storages", map[string]fixtures.Answer{"cluster-configs": failed}, all("unknown")},
 		{"no pools", map[string]fixtures.Answer{"pools": failed}, all("unknown")},
 		{"no vzdump.conf", map[string]fixtures.Answer{"vzdump-defaults": failed}, all("unknown")},
 		{"no archive, and storages that were not read", map[string]fixtures.Answer{"backups+pve1+usb-backup": {Stdout: []byte("[]")}}, all("unknown")},
 		{"the archives' storage fails", map[string]fixtures.Answer{"backups+pve1+usb-backup": failed}, all("unknown")},
-		{"left out by vzdump.conf", map[string]fixtures.Answer{"vzdump-defaults": {Stdout: []byte("exclude-path: /var/lib/docker\n")}}, map[string]string{"media_dbdata": "no", "media_jellyfin_config": "no", "/srv/mediabind": "unknown", "tmpfs": "no"}},
+		{"left out by vzdump.conf", map[string]fixtures.Answer{"vzdump-defaults": {Stdout: []byte("exclude-path: /var/lib/docker\n")}}, map[string]string{"media_dbdata": "no", "media_jellyfin_config": "no", "/srv/mediabind": "yes", "tmpfs": "no"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			answers := map[string]fixtures.Answer{"backups+pve1+usb-backup": young}

@@ -23,6 +23,8 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/blockdevices"
+	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -65,7 +67,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 			return nil, err
 		}
 		p = survey.WithSharedPorts(s, survey.WithLANAddresses(s, []*docker.DockerPlace{p}))[0]
-		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p), toolkit.JudgeOf(s))
+		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p, project), toolkit.JudgeOf(s))
 		for _, stack := range stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
 				out.SetFiles(stack.Members, stack.Differences, stack.FileVerdict)
@@ -215,8 +217,8 @@ func WhyStackIsUnseen(places []*docker.DockerPlace, name string) string {
 }
 
 // guestFiles reads what decides whether a mount of the stack is in a backup: the
-// guest's own mount table, and its backups. A stack without mounts needs none.
-func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.DockerPlace) judge.GuestFiles {
+// mount tables of the guest and its containers, and its backups. A stack without mounts needs none.
+func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.DockerPlace, project string) judge.GuestFiles {
 	f := judge.GuestFiles{Host: p.Guest == nil}
 	mounted := slices.ContainsFunc(p.Containers, func(c model.Container) bool {
 		return slices.ContainsFunc(c.Mounts, func(m parse.ContainerMount) bool { return m.Type != "tmpfs" })
@@ -225,20 +227,39 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 		return f
 	}
 	f.Kind, f.Config = p.Guest.Type, p.Guest.Config
+	_ = p.Reach() // before the reads share the place; each of them meets the failure again
+	quiet := s.Isolated() // without what it reads, the verdict says that it is unknown
+	var mounts []parse.GuestMount
+	var tables blockdevices.Tables
+	var unmounted []parse.SystemMount
 	concurrent.Together(
 		func() {
 			if p.Guest.Type == "lxc" {
-				f.Mounts = docker.ReadGuestMounts(s, p)
-			} else if !s.Profile.AllowsOnlyReports() {
-				quiet := s.Isolated() // without them, the verdict says that it is unknown
-				host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
-				f.VM = appread.ReadVMMounts(quiet, p, host)
+				mounts = docker.ReadGuestMounts(s, p)
 			}
+		},
+		func() {
+			if s.Profile.AllowsOnlyReports() {
+				return
+			}
+			host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
+			concurrent.Together(
+				func() { tables = appread.ReadTables(quiet, p, host, nil) },
+				func() { unmounted = appread.ReadUnmounted(quiet, p, host) },
+			)
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },
 	)
+	f.Mounts = mounts
+	f.Tables = tables
+	f.Unmounted = unmounted
 	if f.ObeysPxarExcludes() {
 		f.Excludes = appread.FindPxarExcludes(s, p)
+	}
+	members := model.Projects(p.Containers)[project]
+	wanted := func(found datapaths.Search) []string { return f.DisksToSearch(found, members) }
+	if wanted(datapaths.Search{}) != nil {
+		f.Paths = appread.SearchPaths(quiet, p, wanted)
 	}
 	return f
 }
