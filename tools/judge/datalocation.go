@@ -151,6 +151,8 @@ func (g GuestFiles) isNewPart(part model.GuestPart) bool {
 	return isIncluded && g.Backup != nil && !g.Backup.Held[show.Clean(part.Key)]
 }
 
+const unreadFstab = "the guest's fstab or mounts could not be read, so a share with its data may be missing"
+
 // unmountedNear says why some data of a path may be on a filesystem that is not mounted now, or is "".
 func (g GuestFiles) unmountedNear(name string) string {
 	for _, m := range g.Unmounted {
@@ -158,5 +160,5 @@ func (g GuestFiles) unmountedNear(name string) string {
 			return show.ID(show.Clean(m.Target)) + " (" + show.ID(m.Type) + ") is not mounted, and may hold its data"
 		}
 	}
-	return ""
+	return show.If(g.IsFstabUnread, unreadFstab)
 }

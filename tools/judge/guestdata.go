@@ -65,7 +65,7 @@ func (g GuestFiles) wholeDisk(key string) GuestData {
 	data := GuestData{g.targetOf(key), model.MountBackup{GuestVolume: key}}
 	data.InBackup, data.Reason = g.archived(&data.MountBackup, data.Path, func() string {
 		if g.Kind == "lxc" {
-			return ""
+			return show.If(g.IsFstabUnread, unreadFstab)
 		}
 		return g.notInNewest([]string{key})
 	})

@@ -58,3 +58,12 @@ func TestAVMWithDataThatCannotBeSeen(t *testing.T) {
 		}
 	}
 }
+
+func TestAGuestWhoseFstabCouldNotBeRead(t *testing.T) {
+	g, _ := backedUp(t, "lxc", "rootfs: local-zfs:subvol-101-disk-0,size=8G\n", 5)
+	g.IsFstabUnread = true
+	got := verdictsOf(g.OwnData(nil))
+	if got != "/ unknown" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -31,6 +31,8 @@ type GuestFiles struct {
 	Excludes model.PxarExcludes
 	// Unmounted are the filesystems that the guest should have, and is not seen to have.
 	Unmounted []parse.SystemMount
+	// IsFstabUnread is set if a failure may have left Unmounted incomplete.
+	IsFstabUnread bool
 	// Paths are needed only if there are [GuestFiles.DisksToSearch].
 	Paths datapaths.Search
 

@@ -86,13 +86,14 @@ func (m *appMachine) read(s *session.Session, neighbours []services.Host) (nativ
 	var tables blockdevices.Tables
 	var lxcMounts []parse.GuestMount
 	var unmounted []parse.SystemMount
+	var isFstabUnread bool
 	if guest != nil {
 		_ = m.place.Reach() // before the reads share the place; each of them meets the failure again
 		m.files.Kind, m.files.Config = guest.Type, guest.Config
 		reads = append(reads,
 			func() { m.readBackups(s) },
 			func() { tables = appread.ReadTables(s, m.place, m.Host, neighbours) },
-			func() { unmounted = appread.ReadUnmounted(s, m.place, m.Host) },
+			func() { unmounted, isFstabUnread = appread.ReadUnmounted(s, m.place, m.Host) },
 			func() {
 				if m.needsOwnTable() {
 					lxcMounts = docker.ReadGuestMounts(s, m.place)
@@ -104,6 +105,7 @@ func (m *appMachine) read(s *session.Session, neighbours []services.Host) (nativ
 	m.files.Tables = tables
 	m.files.Mounts = lxcMounts
 	m.files.Unmounted = unmounted
+	m.files.IsFstabUnread = isFstabUnread
 	return natives
 }
 

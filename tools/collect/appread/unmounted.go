@@ -13,10 +13,12 @@ import (
 )
 
 // ReadUnmounted returns the entries of a guest's fstab that are not mounted, and the shares that scans have seen
-// in it and that it is not known to have now.
-func ReadUnmounted(s *session.Session, place *docker.DockerPlace, h services.Host) []parse.SystemMount {
+// in it and that it is not known to have now. hasFailed is set if the guest's fstab or mounts could not be read.
+func ReadUnmounted(s *session.Session, place *docker.DockerPlace, h services.Host) (unmounted []parse.SystemMount, hasFailed bool) {
 	quiet := s.Isolated() // the checks report what is wrong with either source
-	unmounted := readSystem(quiet, place, h).Unmounted()
+	system, err := readSystem(quiet, place, h)
+	hasFailed = err != nil && !session.IsUnrecorded(err) && !session.CauseOf(err).IsLimit() // as for a guest without an fstab
+	unmounted = system.Unmounted()
 	record, _ := baseline.Load(quiet).For(h)
 	for _, remembered := range record.ExpectedMounts() {
 		mount := parse.SystemMount{Target: remembered.Target, Type: remembered.Type}
@@ -25,16 +27,16 @@ func ReadUnmounted(s *session.Session, place *docker.DockerPlace, h services.Hos
 			unmounted = append(unmounted, mount)
 		}
 	}
-	return unmounted
+	return unmounted, hasFailed
 }
 
-func readSystem(s *session.Session, place *docker.DockerPlace, h services.Host) parse.GuestSystem {
-	if !h.Has(services.MountsPart) || place.Reach() != nil {
-		return parse.GuestSystem{}
+func readSystem(s *session.Session, place *docker.DockerPlace, h services.Host) (parse.GuestSystem, error) {
+	switch {
+	case h.State != services.Running, docker.FindFallbackHost(s, place.Guest) != nil, place.Reach() != nil:
+	case h.Kind == services.LXC:
+		return guestos.ReadSystem(s, place.Entry, place.Guest)
+	case h.Has(services.MountsPart):
+		return vm.ReadOverview(s, place.Entry, place.Guest).System, nil
 	}
-	if h.Kind == services.VM {
-		return vm.ReadOverview(s, place.Entry, place.Guest).System
-	}
-	system, _ := guestos.ReadSystem(s, place.Entry, place.Guest) // a guest may have no fstab
-	return system
+	return parse.GuestSystem{}, nil
 }

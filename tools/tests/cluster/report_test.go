@@ -40,7 +40,6 @@ func TestReportCostsAnAudit(t *testing.T) {
 		"lxc-docker-image-inspect": 2, "host-database-files": 3,
 		"qemu-docker-image-inspect": 1, "qemu-mount-devices": 1, "qemu-database-files": 1,
 		"lxc-container-mounts": 1, "lxc-data-paths": 1, "qemu-data-paths": 1,
-		"lxc-automounts": 3, // before each search of a guest
 	}
 	audit := asked(harness.Tool("config_audit"))
 	for form, times := range asked(homelab.ReportTool) {

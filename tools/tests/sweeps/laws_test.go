@@ -247,6 +247,8 @@ var unpromised = map[string]string{
 
 	"lxc-mount-tables for check_ip_availability": "it only keeps commands out of a frozen container, where they would fail",
 
+	"lxc-container-mounts for inspect_compose_stack": "the backups of this guest skip nothing that a symlink could lead to",
+
 	"lxc-compose-files for inspect_compose_stack":  comparesWithFiles,
 	"lxc-docker-objects for inspect_compose_stack": comparesWithFiles,
 

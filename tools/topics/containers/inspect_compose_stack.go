@@ -227,11 +227,12 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 		return f
 	}
 	f.Kind, f.Config = p.Guest.Type, p.Guest.Config
-	_ = p.Reach() // before the reads share the place; each of them meets the failure again
+	_ = p.Reach()         // before the reads share the place; each of them meets the failure again
 	quiet := s.Isolated() // without what it reads, the verdict says that it is unknown
 	var mounts []parse.GuestMount
 	var tables blockdevices.Tables
 	var unmounted []parse.SystemMount
+	var isFstabUnread bool
 	concurrent.Together(
 		func() {
 			if p.Guest.Type == "lxc" {
@@ -245,7 +246,7 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 			host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
 			concurrent.Together(
 				func() { tables = appread.ReadTables(quiet, p, host, nil) },
-				func() { unmounted = appread.ReadUnmounted(quiet, p, host) },
+				func() { unmounted, isFstabUnread = appread.ReadUnmounted(quiet, p, host) },
 			)
 		},
 		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },
@@ -253,6 +254,7 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 	f.Mounts = mounts
 	f.Tables = tables
 	f.Unmounted = unmounted
+	f.IsFstabUnread = isFstabUnread
 	if f.ObeysPxarExcludes() {
 		f.Excludes = appread.FindPxarExcludes(s, p)
 	}
