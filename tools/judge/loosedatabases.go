@@ -13,9 +13,10 @@ func init() {
 		Priority: priorityBackup,
 		Keyed:    true,
 		Why:      "A database is in a container's own layer. Recreating the container, as every update does, deletes it.",
-		Detection: "A running Docker container has a file of PostgreSQL, MySQL, MongoDB or SQLite outside its mounts, which was written " +
-			"after the container was created. Only a deep scan and `apps` search for them, by name and at most five levels deep.",
-		Notes:  "Files whose paths name a cache, sessions, logs or temporary files are left out.",
+		Detection: "A running Docker container has a file of PostgreSQL, MySQL, MongoDB or SQLite outside its mounts, and that file or " +
+			"its write-ahead log was written after the container was created. Only a deep scan and `apps` report it. The search goes by " +
+			"name, at most twelve levels deep.",
+		Notes:  "Caches, logs, sessions, temporary files and the system's compiled tables are left out.",
 		Remedy: &Remedy{Advice: rescueAdvice},
 	}, Rule{
 		Code:     "DATABASE_IN_ANONYMOUS_VOLUME",
