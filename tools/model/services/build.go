@@ -139,13 +139,15 @@ func (b *builder) sorted() (all []Service) {
 // moveBridgesLast moves the gateways of container networks to the end, since one may overlap the LAN.
 func (h *Host) moveBridgesLast() {
 	rank := map[netip.Addr]int{}
-	if h.NoGateway { // nothing else tells the LAN from a default bridge that no container uses
-		rank[dockerBridge.Addr().Next()] = 1
+	for _, address := range h.Addresses {
+		if h.NoGateway && looksLikeBridge(address) { // nothing else tells the LAN from a bridge that no running container uses
+			rank[address] = 1
+		}
 	}
 	for _, s := range h.Services {
 		if s.Container != nil {
 			for _, n := range s.Container.Networks {
-				rank[n.Gateway] = 1
+				rank[n.Gateway] = 2
 			}
 		}
 	}

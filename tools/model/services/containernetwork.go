@@ -27,6 +27,9 @@ func isInBridgePool(a netip.Addr) bool {
 	return slices.ContainsFunc(bridgePools, func(pool netip.Prefix) bool { return pool.Contains(a) })
 }
 
+// looksLikeBridge reports whether an address is one that a runtime would give to a bridge of its own.
+func looksLikeBridge(a netip.Addr) bool { return isInBridgePool(a) && a.As4()[3] == 1 }
+
 // MayHaveTunnel reports whether a machine has an address besides the given one, which can be that of a VPN.
 func (h Host) MayHaveTunnel(besides netip.Addr) bool {
 	return !h.Has(PortsPart) || slices.ContainsFunc(h.Addresses, func(a netip.Addr) bool {

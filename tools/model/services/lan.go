@@ -173,7 +173,7 @@ func (h Host) IsContainerGateway(address netip.Addr) bool {
 // OuterAddresses returns the host's addresses without those of the bridges that its containers use.
 func (h Host) OuterAddresses() (outer []netip.Addr) {
 	for i, address := range h.Addresses {
-		isUnusedBridge := i > 0 && isInBridgePool(address) && address.As4()[3] == 1 && len(h.Runtimes) > 0
+		isUnusedBridge := i > 0 && looksLikeBridge(address) && len(h.Runtimes) > 0
 		if !isUnusedBridge && !h.IsContainerGateway(address) {
 			outer = append(outer, address)
 		}

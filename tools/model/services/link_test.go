@@ -66,6 +66,7 @@ func TestTheDefaultBridgeIsNotTakenForTheLAN(t *testing.T) {
 	port := Port{Protocol: procfs.TCP, Number: 8080, Addresses: []netip.Addr{netip.IPv4Unspecified()}}
 	for _, tt := range []struct{ addresses, gateway, want string }{
 		{"172.17.0.1 192.168.1.5", "", "http://192.168.1.5:8080"},
+		{"172.17.0.1 172.19.0.1 192.168.1.5", "", "http://192.168.1.5:8080"}, // with the bridge of a stopped stack
 		{"172.17.0.1 192.168.1.5", "192.168.1.1", "http://192.168.1.5:8080"},
 		{"10.8.0.2 172.17.0.1", "172.17.0.254", "http://172.17.0.1:8080"},
 		{"172.17.4.5", "", "http://172.17.4.5:8080"},
