@@ -40,6 +40,8 @@ type fact struct {
 	isUnknown bool
 	// isNone is set if the column has a choice for what has no value, and the row has that.
 	isNone bool
+	// isPartlyUnknown is set if the column has the choice unknown, and the row has that beside others.
+	isPartlyUnknown bool
 	// isIncomplete is set if there may be more words.
 	isIncomplete bool
 }
@@ -177,6 +179,7 @@ func (c untyped) read(row any) (f fact) {
 		f.isUnknown = false
 	}
 	f.isNone = c.Choices != nil && slices.Contains(f.words, none)
+	f.isPartlyUnknown = slices.Contains(c.Choices, unknown) && f.has(unknown)
 	f.isIncomplete = c.Incomplete != nil && c.Incomplete(row)
 	if f.isUnknown && c.Value == nil && c.Words != nil {
 		f.cell = unknown

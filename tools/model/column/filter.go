@@ -124,7 +124,7 @@ func (f filter) matches(value fact) bool {
 // isDescribedBy takes the keyword none or unknown.
 func (f fact) isDescribedBy(keyword string) bool {
 	if keyword == unknown {
-		return f.isUnknown
+		return f.isUnknown || f.isPartlyUnknown
 	}
 	return !f.isUnknown && (len(f.words)+len(f.amounts) == 0 || f.isNone)
 }
@@ -136,7 +136,7 @@ func (f fact) has(word string) bool {
 // preferNames makes a keyword an ordinary word if the value has it as a name.
 func (f filter) preferNames(value fact) {
 	for word := range f.keywords {
-		if value.has(word) && !value.isNone {
+		if value.has(word) && !value.isNone && !value.isPartlyUnknown {
 			f.keywords[word] = false
 		}
 	}
