@@ -76,7 +76,7 @@ func (g GuestFiles) locateByPath(m parse.ContainerMount, inUse bool) dataLocatio
 	case isVolume && !inUse && (presence != datapaths.Present || g.mayHaveOptions(source)):
 		where.doubt = "no running container uses the volume, so it cannot be checked for NFS or a bind mount"
 	case !inUse && presence == datapaths.Missing:
-		where.doubt = "no running container uses the path, and no directory was found there"
+		where.doubt = "no running container uses the path, and it is missing or a single file"
 	case !inUse && model.OftenMounted(resolved) && g.isOnRoot(resolved):
 		where.doubt = "no running container uses the path, and it may be mounted on demand"
 	case presence == datapaths.Present:

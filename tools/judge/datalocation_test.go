@@ -218,6 +218,20 @@ func TestAnUpdateKeepsOldDataBackedUp(t *testing.T) {
 	}
 }
 
+func TestAMountedFileIsAsOldAsItsDirectory(t *testing.T) {
+	const file = "/opt/proxy/Caddyfile"
+	for want, born := range map[string]time.Time{"yes": ago(100), "unknown": ago(1)} {
+		g := mediaGuest(t)
+		seen := table(9, "0:30 /images/101.subvol"+file+" /data btrfs")
+		g.Tables = blockdevices.Tables{Layout: blockdevices.Parse([]byte(seen)), PIDs: map[string]procfs.PID{"app": 9}}
+		g.Paths = datapaths.Parse(fmt.Appendf(nil, "%sdirectory %d 1 7 /opt/proxy\n", directories("/opt"), born.Unix()))
+		got := judge.MountsOf([]model.Container{containerWith("app", parse.StateRunning, ago(1), bind(file))}, g)[0]
+		if got.InBackup != want {
+			t.Errorf("in a directory made at %v: got %s: %s", born, got.InBackup, got.Reason)
+		}
+	}
+}
+
 const twoDisks = "scsi0: local:vm-101-disk-0,size=32G\nscsi1: local:vm-101-disk-1,size=32G\nscsi2: local:vm-101-disk-2,backup=0,size=1T\n"
 
 // vmWith has scsi0 at /, scsi1 at /srv/docs, the skipped scsi2 at /data/bulk, and a share at /mnt/nas.

@@ -108,7 +108,7 @@ func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inU
 	}
 	return g.archived(b, where.path, func() string {
 		isOld := made != nil && !made.After(*g.Backup.Newest)
-		if !isOld && !g.Paths.Existed(model.CleanPath(m.Source), *g.Backup.Newest) {
+		if !isOld && !g.existedAtBackup(model.CleanPath(m.Source), where) {
 			b.ToSearch, _ = g.Paths.Resolve(model.CleanPath(m.Source))
 			return "the newest backup is " + show.Long(*g.Backup.NewestAgeS) +
 				" old, and the containers that use it were created later, so the data may be newer"
@@ -118,6 +118,15 @@ func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inU
 		}
 		return cmp.Or(g.untraced(b, where), g.unmountedNear(cmp.Or(where.path, m.Source)))
 	})
+}
+
+// existedAtBackup takes a single file to be as old as its directory.
+func (g GuestFiles) existedAtBackup(source string, where dataLocation) bool {
+	isMountedFile := g.traced != nil && where.path != "" && g.Paths.Lacks(where.path)
+	if isMountedFile {
+		source = path.Dir(where.path)
+	}
+	return g.Paths.Existed(source, *g.Backup.Newest)
 }
 
 // DisksToSearch returns the mount points of the filesystems on which a search could change a verdict about some

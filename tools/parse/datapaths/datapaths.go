@@ -116,6 +116,12 @@ func isInPlaces(name string) bool {
 	return places().MatchString(name) && !skipped().MatchString(name) && strings.Count(name, "/") <= deepest
 }
 
+// Lacks reports whether a path is neither a directory nor a symlink, though the search has listed its directory.
+func (s Search) Lacks(name string) bool {
+	_, presence := s.Resolve(name)
+	return presence == Missing && s.Has(path.Dir(name))
+}
+
 // Existed reports whether what a path leads to is known to have been there at a time. A plain file is as old as
 // its directory.
 func (s Search) Existed(name string, at time.Time) bool {
