@@ -199,12 +199,25 @@ func processes(out []byte) (all map[string]process, mounts []string, err error) 
 var container = regexp.MustCompile(`^(.*?)(?:$|/(?:(libpod-|libpod_parent)|docker[-/]([0-9a-f]{64})(?:\.scope)?(?:/|$)|` +
 	`[0-9a-f]{64}(?:/|$)|kubepods|machine-|systemd-nspawn@|lxc\.payload|lxc/|cri-|crio-|nerdctl-|buildkit/))`)
 
+// lowerPID ignores "". With it, a guard and a collector that parse one reply choose the same process.
+func lowerPID(a, b string) string {
+	switch {
+	case a == "" || b == "":
+		return cmp.Or(a, b)
+	case len(a) == len(b):
+		return min(a, b)
+	case len(a) < len(b):
+		return a
+	}
+	return b
+}
+
 // runtimesOf judges the processes of one place as a user sees them.
 func runtimesOf(list []process, user string) Runtimes {
 	r := Runtimes{Docker: Absent, Podman: Absent, Elsewhose: []string{}}
 	second := false
 	for _, p := range list {
-		r.First = cmp.Or(r.First, p.first)
+		r.First = lowerPID(r.First, p.first)
 		m := container.FindStringSubmatch(p.group)
 		owner, daemon := userOf(m[1]), p.dockerd && m[1] == p.group
 		further := runtimes.KindOf(m[1], p.group[len(m[1]):])

@@ -155,6 +155,18 @@ func TestTheFirstProcessOfAContainer(t *testing.T) {
 	}
 }
 
+func TestOfSeveralFirstProcessesTheLowestCounts(t *testing.T) {
+	var out []byte
+	for pid := 980; pid < 1100; pid++ {
+		out = fmt.Appendf(out, "/proc/%[1]d/cgroup:0::/lxc/105/ns\n/proc/%[1]d/status:NSpid:\t%[1]d\t1\n", pid)
+	}
+	got, _, err := LXCServices(out)
+	wantError(t, err, "")
+	if got[105].First != "980" {
+		t.Errorf("got %s", got[105].First)
+	}
+}
+
 func TestAutomountsOfAContainer(t *testing.T) {
 	const table = "/proc/7/mounts:1: / ext4 rw\n/proc/7/mounts:2: /proc/sys/fs/binfmt_misc autofs rw\n/proc/7/mounts:3: /home autofs rw\n"
 	got, _, err := ReadGuestSystems([]byte(table))
