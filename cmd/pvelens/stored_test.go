@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -190,7 +191,9 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 		if vms, ok := reflect.TypeAssert[[]profiles.VM](value); ok {
 			tables := map[string]map[string]string{}
 			for _, vm := range vms {
-				tables[vm.Key()] = map[string]string{"destination": vm.Destination, "ssh_user": vm.SSHUser, "identity_file": vm.IdentityFile, "become": vm.Become}
+				tables[vm.Key()] = map[string]string{"destination": vm.Destination, "ssh_user": vm.SSHUser, "identity_file": vm.IdentityFile, "become": vm.Become, "host_key": vm.HostKey}
+				written := table["vms"].(map[string]any)[vm.Key()].(map[string]any)
+				maps.DeleteFunc(tables[vm.Key()], func(key, _ string) bool { return written[key] == nil }) // which have defaults
 			}
 			text = fmt.Sprint(tables)
 		}
