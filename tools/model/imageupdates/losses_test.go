@@ -78,7 +78,8 @@ func TestAnUpdateWithoutASearchHasOneCaution(t *testing.T) {
 	s := shopWith("app:1", nil)
 	s.isUnsearched = true
 	got := s.report(imagetags.Verdict{Moved: true}).OutdatedStacks[0]
-	if got.Commands == nil || strings.Count(got.Advice, "not searched for databases") != 1 {
+	isFirst := strings.HasPrefix(got.Advice, "Check first for data")
+	if got.Commands == nil || strings.Count(got.Advice, "not searched for databases") != 1 || !isFirst {
 		t.Errorf("got %q and %q", got.Commands, got.Advice)
 	}
 }

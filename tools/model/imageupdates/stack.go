@@ -84,7 +84,7 @@ func (s *Stack) follow(p plan, shell Shell) (advice []string) {
 	}
 	replaced := slices.Concat(p.daemon.updatedWith(p.routine...), touched)
 	risk := p.daemon.riskOf(show.Only(p.daemon.Containers, func(c *Container) bool { return slices.Contains(replaced, c) })...)
-	return []string{risk.Guard(show.Join(" ", advice...), "")}
+	return append([]string{risk.Guard("", "")}, advice...) // first, since readers skip what every stack repeats
 }
 
 // edits says what a pull alone would not change. The files are not read, and may already have the new tag.
