@@ -172,7 +172,8 @@ func Tally(all []App) string {
 	return show.Join(": ", show.Many(len(all), "application"), show.Join(", ",
 		count("stopped or failing", App.IsDown),
 		count("with a database at risk", func(a App) bool { return a.Risk() != "" }),
-		count("not fully backed up", func(a App) bool { return a.InBackup == NotBackedUp || a.InBackup == PartlyBackedUp })))
+		count("not fully backed up", func(a App) bool { return a.InBackup == NotBackedUp || a.InBackup == PartlyBackedUp }),
+		count("perhaps not backed up", func(a App) bool { return a.InBackup == MaybeBackedUp })))
 }
 
 // letters makes "Uptime-Kuma" and "uptimekuma" equal.

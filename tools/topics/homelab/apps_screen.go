@@ -73,8 +73,10 @@ func (l *appList) dataTable() show.Table {
 	}
 	var rows []row
 	for _, a := range l.Items {
+		hasNamesake := len(show.Only(l.Items, func(other apps.App) bool { return other.Name == a.Name })) > 1
+		label := a.Name + show.If(hasNamesake, " in "+a.Machine())
 		for _, d := range a.Data {
-			rows = append(rows, row{show.If(len(l.Items) > 1, a.Name), d})
+			rows = append(rows, row{show.If(len(l.Items) > 1, label), d})
 		}
 	}
 	t := column.Table("Data", rows, column.List[row]{{Name: "app", Value: func(r row) string { return r.app }}, {Name: "path"}, {Name: "in_backup"}})
