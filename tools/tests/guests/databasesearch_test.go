@@ -9,6 +9,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/judge"
 	"pvelens/tools/model/apps"
 	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/recording"
@@ -126,6 +127,27 @@ func TestAnUnusedVolumeWithADatabaseIsMarked(t *testing.T) {
 		hasNote := slices.ContainsFunc(list.Notes, func(note string) bool { return strings.Contains(note, c.note) })
 		if got := strings.Join(rows, ", "); got != c.want || !hasNote {
 			t.Errorf("got %s and the notes %q, want %s and %q", got, list.Notes, c.want, c.note)
+		}
+	}
+}
+
+func TestAStackThatDiffersNamesTheDatabaseThatItWouldLose(t *testing.T) {
+	t.Parallel()
+	withDatabase := fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.ID() != "host-database-files" {
+			return a
+		}
+		var found strings.Builder
+		for _, pid := range c.Values()["init"] {
+			fmt.Fprintf(&found, "4000000000 249856 /proc/%s/root/app/panels.sqlite\x00", pid)
+		}
+		return harness.Stdout(found.String())
+	}}
+	for _, options := range []fixtures.Options{withDatabase, {}} {
+		env := collecttest.Replay(t, fixtures.HomelabOnline(), options)
+		stack := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"project":"monitoring"}`)
+		if strings.Contains(stack.Note, "grafana keeps the database /app/panels.sqlite") != (options.Spoil != nil) {
+			t.Errorf("the note is %q", stack.Note)
 		}
 	}
 }

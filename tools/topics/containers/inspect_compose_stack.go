@@ -21,6 +21,7 @@ import (
 	"pvelens/tools/concurrent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/blockdevices"
@@ -71,6 +72,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		for _, stack := range stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
 				out.SetFiles(stack.Members, stack.Differences, stack.FileVerdict)
+				out.Note = show.Join(". ", out.Note, applyingNote(s, p, stack))
 			}
 		}
 		versions := imagecheck.RememberedVersions(s)
@@ -88,6 +90,15 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		}
 		return out, nil
 	})
+
+// applyingNote names the databases that applying a stack's edited files could lose, or is "".
+func applyingNote(s *session.Session, p *docker.DockerPlace, stack stackstate.Stack) string {
+	if len(stack.Differences) == 0 && stack.Preview == "" {
+		return ""
+	}
+	risk := dataloss.Of(stack.Members, appread.SearchContainers(s, p, stack.Members))
+	return show.If(risk.IsKnown(), risk.GuardClause("To apply its files, recreate the stack"))
+}
 
 // removedStack returns the one stack of a name that was taken down. Without any, it returns notFound.
 func removedStack(s *session.Session, places []*docker.DockerPlace, name string, isFiltered bool, notFound error) (*judge.Stack, error) {

@@ -77,7 +77,9 @@ func volumeCaution(unused []dockerobjects.Volume) string {
 	}
 	var sentences []string
 	if len(withDatabase) > 0 {
-		sentences = append(sentences, "A database is in "+show.Few(withDatabase)+", and pruning volumes can delete it.")
+		isOne := len(withDatabase) == 1
+		sentences = append(sentences, show.Either(isOne, "A database is in ", "Databases are in ")+show.Few(withDatabase)+
+			", and pruning volumes can delete "+show.Either(isOne, "it.", "them."))
 	}
 	if unsearched > 0 {
 		sentences = append(sentences, show.Many(unsearched, "unused volume")+" could not be searched for databases.")
