@@ -46,7 +46,7 @@ func missUndescribed(s *session.Session, p *DockerPlace) {
 		return
 	}
 	problem := session.Errorf(show.Unsupported, "%s: %s", p.Name(), undescribedText(p.Undescribed)).
-		WithHint(removalOf("remove such a container with `docker rm`, or create it again", p.Undescribed...)).About(p.Place.Subject(""))
+		WithHint("%s", removalOf("remove such a container with `docker rm`, or create it again", p.Undescribed...)).About(p.Place.Subject(""))
 	isInStack := slices.ContainsFunc(p.Undescribed, func(c parse.Container) bool { return c.Compose != nil })
 	if s.IsInCheck() || isInStack && !p.OnlyRoot {
 		s.Miss(p.ProblemNode(), problem)
