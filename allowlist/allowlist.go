@@ -16,7 +16,7 @@ package allowlist
 // stand for a kind of argument, and all other text is literal:
 //
 //	COMMAND  a program of this table, with its arguments
-//	PATH     an absolute path, which the program does not open for reading
+//	PATH     an absolute path or {mountpoint}, which the program does not open for reading
 //	FILE     a path below /etc, /usr, /var, /mnt, /proc or parts of /lib and /sys;
 //	         for composeFilters in composepatterns.go, also what find passes from their places
 //	NUMBER   a decimal number
@@ -115,7 +115,8 @@ var programs = []program{
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
 			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER -perm=NUMBER " +
 			"-lname=GLOB -size=NAME -prune -o -not -false -printf=FORMAT -print -ls -exec=COMMAND " +
-			"-fstype=NAME -readable -executable -ignore_readdir_race -uid={uid} -inum=NUMBER -quit",
+			"-fstype=NAME -readable -executable -ignore_readdir_race -uid={uid} -inum=NUMBER -quit " +
+			"-execdir=COMMAND",
 		operands: lines{"PATH..."},
 		why:      "Prints, or starts a program of this table: no -delete or -fprint.",
 	},
@@ -198,9 +199,13 @@ var programs = []program{
 	{
 		name: "grep",
 		options: "-E -P -H -h -I -R -r -a -i -l -n -o -q -s -z -m=NUMBER --null " +
-			"--include=GLOB --exclude=NAME --exclude-dir=NAME",
+			"--include=GLOB --exclude=NAME --exclude-dir=NAME --devices=skip",
 		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
+	},
+	{
+		name: "grep", options: "-q -F -e=PATTERN", operands: lines{"/proc/mounts"},
+		why: "Tells whether the table of mounts has one of some fixed texts.",
 	},
 	{
 		name: "tail", options: "-v -n=+1 -c=NUMBER -c={bytes}", operands: lines{"FILE..."},
@@ -264,8 +269,8 @@ var reportCommands = argv{
 
 	// Containers and stacks.
 	"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-objects",
-	"lxc-compose-files",
-	"qemu-docker-ps", "qemu-docker-inspect", "qemu-compose-files",
+	"lxc-compose-files", "lxc-busybox-compose-files",
+	"qemu-docker-ps", "qemu-docker-inspect", "qemu-compose-files", "qemu-busybox-compose-files",
 
 	// Addresses: networks, guests, Docker's networks and DHCP servers.
 	"addresses", "routes", "bridge-vlans", "neighbours", "ping",
@@ -398,6 +403,20 @@ var slots = []slot{
 	{name: "{container,network}", shape: `container|network`, most: 1, rule: "container or network"},
 	{name: "{system,network}", shape: `system|network`, most: 1, rule: "system or network"},
 	{name: "{info,ls}", shape: `info|ls`, most: 1, rule: "info or ls"},
+
+	// Only these two hold paths. steering.go says how they may be used.
+	{
+		name: "{directories}", most: 1,
+		shape: `/(\\\|(/(\\\.)*[A-Za-z0-9_-]([A-Za-z0-9_-]|\\\.)*){1,20})*`,
+		rule: "/ and at most 400 absolute paths, separated by escaped bars, in at most 8,000 " +
+			"bytes; each has at most 20 names of letters, digits, underscores, hyphens and escaped " +
+			"dots, but no . or .., and is outside /etc/pve",
+	},
+	{
+		name: "{mountpoint}", most: 1,
+		shape: `/|(/\.*[A-Za-z0-9_-][A-Za-z0-9._-]*){1,20}`,
+		rule:  "/, or one such path of at most 255 bytes, with plain dots",
+	},
 }
 
 // GuestPath is the entire environment of a command that enters a guest, so that

@@ -44,7 +44,7 @@ var (
 		kind  ArgumentKind
 		shape *regexp.Regexp
 	}{
-		"PATH":    {PathArgument, regexp.MustCompile(`^/`)},
+		"PATH":    {PathArgument, regexp.MustCompile(`^/|^\{mountpoint\}$`)},
 		"FILE":    {PathArgument, plainFile},
 		"NUMBER":  {ValueArgument, regexp.MustCompile(`^-?[0-9]+$`)},
 		"AGE":     {ValueArgument, regexp.MustCompile(`^-[0-9]+(d|h|min)$`)},
@@ -150,7 +150,10 @@ func (p program) action(words argv, earlier []Argument) (found []Argument, rest 
 		return nil, nil, fmt.Errorf("%s must end with {} %s", words[0], terminator)
 	}
 	command := slices.Clone(words[1:end])
-	filtersCompose := slices.Contains(composeFilters, words[end-1])
+	if words[0] == "-execdir" && words[end-1] == "./" { // which is below those paths too
+		command = command[:len(command)-1]
+	}
+	filtersCompose := len(command) > 0 && slices.Contains(composeFilters, command[len(command)-1])
 	for _, a := range earlier {
 		isComposeStart := filtersCompose && slices.Contains(composeStarts, a.Text)
 		if a.Program == p.name && a.Kind == PathArgument && a.Option == "" && !isComposeStart {

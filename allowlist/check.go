@@ -254,14 +254,19 @@ type value struct {
 	text string
 }
 
-// matchWord compares a word with its pattern, segment by segment between
-// slashes. A segment with a slot is the slot, then a literal suffix.
+// matchWord compares a word with its pattern, segment by segment.
+// A segment with a slot is the slot, then a literal suffix.
 func matchWord(pattern, word string) (values []value, fits bool) {
 	if isLiteral(pattern) {
 		return nil, word == pattern
 	}
-	ps, ws := strings.Split(pattern, "/"), strings.Split(word, "/")
-	if len(ps) == 1 {
+	ps, separator := segmentsOf(pattern)
+	ws := strings.Split(word, "/")
+	switch {
+	case separator == "":
+		head := min(len(ps[0]), len(word))
+		ws = []string{word[:head], word[head:]}
+	case len(ps) == 1:
 		ws = []string{word} // a slash in a value breaks the slot's rule, not the form
 	}
 	if len(ps) != len(ws) {

@@ -2,6 +2,7 @@ package allowlist
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -9,22 +10,24 @@ func isComposeCommand(f Form) bool {
 	return slices.ContainsFunc(composeCommands, func(c Form) bool { return c.ID == f.ID })
 }
 
-func TestComposeVariantsSearchAlike(t *testing.T) {
-	search := func(id string) argv {
-		words := ByID(id).Argv
-		start := slices.Index(words, DockerVolumes)
-		return slices.Concat(words[start-1:start+5], words[slices.Index(words, volumesOnDemand)-5:])
-	}
-	for _, id := range []string{"qemu-compose-files", "host-compose-files"} {
-		if !slices.Equal(search(id), search("lxc-compose-files")) {
-			t.Errorf("%s differs from lxc-compose-files", id)
+// The three lists of filters differ only in how they start grep.
+func TestComposeVariantsFilterAlike(t *testing.T) {
+	filters := func(rules argv) (calls []string) {
+		for i, word := range rules {
+			if word != "grep" {
+				continue
+			}
+			call := rules[i+1 : i+slices.Index(rules[i:], "{}")]
+			call = slices.DeleteFunc(slices.Clone(call), func(word string) bool {
+				return word == "./" || word == "--devices=skip" || strings.HasPrefix(word, "--include=") || strings.HasPrefix(word, "--exclude")
+			})
+			call[0] = strings.Replace(call[0], "-r", "-", 1)
+			calls = append(calls, strings.Join(call, " "))
 		}
+		return slices.Sorted(slices.Values(calls))
 	}
-	rules := func(id string) argv { return ByID(id).Argv[slices.Index(ByID(id).Argv, composeMounts):] }
-	for _, id := range []string{"lxc-compose-mount", "qemu-compose-mount"} {
-		if !slices.Equal(rules(id), rules("lxc-compose-files")) {
-			t.Errorf("the rules of %s differ from those of lxc-compose-files", id)
-		}
+	if want := filters(guestFilters); len(want) != 8 || !slices.Equal(filters(hostFilters), want) || !slices.Equal(filters(busyBoxFilters), want) {
+		t.Error("the variants have different filters")
 	}
 }
 
@@ -55,5 +58,15 @@ func TestOnlyComposeFiltersGetFilesFromTheRoot(t *testing.T) {
 	words[slices.Index(words, composeFilterBy2)] = "."
 	if _, err := unwrap(words); err == nil {
 		t.Error("the table lets another pattern read what a search of the root finds")
+	}
+}
+
+func TestComposeFiltersLimitMemoryAndSkipDevices(t *testing.T) {
+	for _, rules := range []argv{guestFilters, hostFilters} {
+		for i, word := range rules {
+			if word == "grep" && (rules[i-2] != "prlimit" || rules[i-1] != filterMemory || rules[i+2] != "--devices=skip") {
+				t.Errorf("%.80q is not guarded", rules[i-2:i+3])
+			}
+		}
 	}
 }

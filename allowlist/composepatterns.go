@@ -19,7 +19,7 @@ var (
 		composeKeywords, composeVariables, composeClaims, composeReferences, envClaims,
 		volumeDevice,
 	}
-	composeStarts = argv{"/", "/{top}", "/{parent}/{mount}"}
+	composeStarts = argv{"{mountpoint}"}
 )
 
 // A key that is printed without its margin has a value that the filter does not understand. Of a port

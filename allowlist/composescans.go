@@ -8,8 +8,8 @@ package allowlist
 
 // composeKeywords is for any grep, also that of BusyBox. It prints only words of its own.
 const composeKeywords = `(^[^ -~]{0,3}|[{,])[ "']*` +
-	`(services|include|extends|env_file|ports|ipv4_address|profiles)["' ]*:` +
-	`( *["']?(\./)?\.env["']?[[:space:]]*$)?|^(networks|volumes):|driver: *["']?(mac|ip)vlan`
+	`(services|include|extends|env_file|label_file|ports|ipv4_address|profiles)["' ]*:` +
+	`( *["']?(\./)?\.env["']?[[:space:]]*$)?|^(networks|volumes):|driver: *["']?(mac|ip)vlan|[$][{]`
 
 // composeVariables prints a dollar sign if a file with services uses a variable that has no default,
 // and that a shell does not set by itself.
@@ -41,7 +41,7 @@ const composeReferences = `(?m)\A(?!(?&compose_yaml))[\s\S]++` + discard +
 	`|\G(?&to_value)[\s,\[{](?=required: ++false)\Krequired: ++false` +
 	`|\G(?&to_value)[\s,\[{]["']?(?=(?&input))\K[\w./$}{:~@+-]{1,255}` +
 	`|\G(?&to_value)\K[\s,\[{]` +
-	`|\G(?&to_key)\K(?:include|extends|env_file)` +
+	`|\G(?&to_key)\K(?:include|extends|env_file|label_file)` +
 	`|[\s\S]++` + discard + referenceDefinitions
 
 // envClaims prints whole values without their names: ports, and private addresses. If such a name has a
@@ -124,11 +124,11 @@ const (
 	referenceDefinitions = `(?(DEFINE)` + scanRules +
 		`(?<compose_yaml>` + plainLineBreaks + yamlHeader + `(?=(?:.*+\n)*?(?:services|include):)` +
 		`(?:(?=` + sectionName + `:(?!\S))` + yamlLine + restOfSection + `)++` + yamlFooter + `)` +
-		`(?<wanted>(?:^|(?<=\xef\xbb\xbf))include:|["']?(?:extends|env_file)["']? *+:)` +
+		`(?<wanted>(?:^|(?<=\xef\xbb\xbf))include:|["']?(?:extends|env_file|label_file)["']? *+:)` +
 		`(?<ignored>(?!))(?<own_key>file|service|path|project_directory|required|format)` +
 		`(?<passed>(?:file|path):|(?:service|format|required(?=: ++true))` + oneValue +
 		`|project_directory: ++["']?\./?(?&done)["']?)` +
-		`(?<resume>(?<=extends)["']? *+:(?: ++[\w"'$].*+)?|(?<=include|env_file)["']? *+:|(?&rest))` +
+		`(?<resume>(?<=extends)["']? *+:(?: ++[\w"'$].*+)?|(?<=include|env_file|label_file)["']? *+:|(?&rest))` +
 		`(?<input>(?=[^\s,]*?(?:\.ya?ml(?&done)|(?<![^\W_])(?i:env)(?![^\W_])))(?![^\s,]*?://)` +
 		`(?:[\w./~@+-]|\$\w|\$\{\w++(?::?-[\w./~-]*+)?\})++(?&done)))`
 

@@ -15,7 +15,7 @@ import (
 
 // dataFiles are all files of the package except the few that hold its logic.
 var dataFiles = func() []string {
-	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "mountedfiles.go", "registry.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
+	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "mountedfiles.go", "pathslot.go", "registry.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
 	all, _ := filepath.Glob("*.go") // the pattern is valid
 	return slices.DeleteFunc(all, func(name string) bool {
 		return strings.HasSuffix(name, "_test.go") || slices.Contains(logic, name)
@@ -177,6 +177,9 @@ func TestSlotsStandAlone(t *testing.T) {
 			if !parameter.MatchString(word) || strings.HasPrefix(word, `{"`) {
 				continue // a template or a pattern, which is literal
 			}
+			if pathSlotIndex(word) >= 0 {
+				continue // see TestPathsAreOnlyPatternsAndCheckedMountPoints
+			}
 			for segment := range strings.SplitSeq(word, "/") {
 				s, suffix := slotOf(segment)
 				if strings.ContainsAny(suffix, "{}") {
@@ -199,6 +202,9 @@ func TestSlotsStandAlone(t *testing.T) {
 // No slot admits the head of an option, a blank, a quote or a separator, wherever it stands.
 func TestSlotsAdmitNoSyntax(t *testing.T) {
 	for _, s := range slots {
+		if slices.Contains(pathSlots, s.name) {
+			continue // see TestPathSlotValues
+		}
 		for _, v := range samples[s.name] {
 			for b := range 256 {
 				c := string([]byte{byte(b)})
@@ -381,7 +387,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 			find := slices.Index(f.Argv, "find")
 			mounts, runtime = false, !slices.Equal(f.Argv[find+1:find+3], argv{dockerIsActive, "-path"})
 		}
-		if f.ID == "qemu-compose-files" { // it looks for Docker and for automounts itself
+		if f.ID == "qemu-compose-files" || f.ID == "qemu-busybox-compose-files" { // it looks for Docker and for automounts itself
 			mounts, runtime = !slices.Contains(f.Argv, volumesOnDemand), !slices.Contains(f.Argv, dockerIsActive)
 		}
 		mounts = mounts || f.below != nil

@@ -38,14 +38,16 @@ type exits struct {
 
 // A Form is one line of the table: one permitted command.
 type Form struct {
-	ID      string `json:"id"`
-	Role    Role   `json:"role"`
-	Rights  Rights `json:"rights"`
-	Effect  Effect `json:"effect"`
-	Limit   int    `json:"limit_s"`
-	Cap     int    `json:"cap_bytes"` // of stdout
-	exits   exits
-	Argv    argv   `json:"argv"`
+	ID     string `json:"id"`
+	Role   Role   `json:"role"`
+	Rights Rights `json:"rights"`
+	Effect Effect `json:"effect"`
+	Limit  int    `json:"limit_s"`
+	Cap    int    `json:"cap_bytes"` // of stdout
+	exits  exits
+	Argv   argv `json:"argv"`
+	// then has the lists of arguments that follow those of an entry, and that several entries share.
+	then    []argv
 	Reveals string `json:"reveals"`
 	Why     string `json:"why"`
 
@@ -66,7 +68,15 @@ type Form struct {
 // An output is the kind of text that a command sends from the host.
 type output string
 
-var forms = slices.Concat(topics...)
+var forms = func() []Form {
+	all := slices.Concat(topics...)
+	for i, f := range all {
+		if f.then != nil {
+			all[i].Argv = slices.Concat(f.Argv, slices.Concat(f.then...))
+		}
+	}
+	return all
+}()
 
 // A Proof says how a form's effect is known.
 type Proof struct {
@@ -298,7 +308,7 @@ func (f Form) Words(values ...string) (words []string) {
 			words = append(words, w)
 			continue
 		}
-		segments := strings.Split(w, "/")
+		segments, separator := segmentsOf(w)
 		for i, segment := range segments {
 			s, suffix := slotOf(segment)
 			if s == nil {
@@ -312,7 +322,7 @@ func (f Form) Words(values ...string) (words []string) {
 			}
 			segments[i] = given[s.name] + suffix
 		}
-		words = append(words, strings.Join(segments, "/"))
+		words = append(words, strings.Join(segments, separator))
 	}
 	i := repeatingIndex(f.Argv)
 	if i < 0 {
@@ -396,7 +406,8 @@ func Hashes() map[string]string {
 func (f Form) hash() string {
 	b := fmt.Appendf(nil, "%q %q %q %q %q %d %d %q %q", f.ID, f.Role, f.Rights, f.Effect, f.Reach(), f.Limit, f.Cap, f.Exits(), []string(f.Argv))
 	for _, word := range f.Argv {
-		for segment := range strings.SplitSeq(word, "/") {
+		segments, _ := segmentsOf(word)
+		for _, segment := range segments {
 			if s, _ := slotOf(segment); s != nil {
 				b = fmt.Appendf(b, "\n%#v", *s)
 			}

@@ -107,7 +107,9 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 			words[i] = string(ownType)
 		case word == dockerdSockets: // as if Docker ran
 			words[i] = "."
-		case word == "/":
+		case word == "/proc/mounts":
+			words[i] = "/proc/self/mounts" // so that no rule ends the search there
+		case word == "/", word == "{mountpoint}":
 			words[i] = "." + plantedRoot + "/"
 		case slices.Contains(c.operands(PathArgument), word):
 			words[i] = "." + words[i]
@@ -135,7 +137,7 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 	return string(out)
 }
 
-var rootDirectory = regexp.MustCompile(`^(/proc/[^/]+/root)?(/|/\{tree\}|/\{top\})?$`)
+var rootDirectory = regexp.MustCompile(`^(/proc/[^/]+/root)?(/|/\{tree\}|/\{top\}|\{mountpoint\})?$`)
 
 // TestFilesOfForms covers the paths that a command spells out. This test runs each command that
 // starts at a root directory instead, where only its patterns keep it out of the homes.

@@ -48,7 +48,7 @@ var homeReads = []homeRead{
 		does:     "They open Podman's lists of containers in `/home/USER/.local/share/containers/storage`, and print each ID, name and image.",
 	},
 	{
-		commands: []string{"lxc-compose-files", "qemu-compose-files", "host-compose-files", "lxc-compose-mount", "qemu-compose-mount"},
+		commands: []string{"lxc-compose-files", "qemu-compose-files", "host-compose-files", "lxc-busybox-compose-files", "qemu-busybox-compose-files", "host-busybox-compose-files"},
 		enters:   bothHomes,
 		opens: []string{
 			"/home/.env", "/home/compose.yaml", "/home/config.yml",
@@ -62,7 +62,7 @@ var homeReads = []homeRead{
 			"/root/stack/.env", "/root/stack/compose.yaml", "/root/stack/config.yml",
 		},
 		does: "They open every YAML and env file outside a home's own hidden directories, and print its path and time, [some keys](../../SECURITY.md#compose-files) " +
-			"of a Compose file, and the ports and private addresses in an env file. They also print the paths of symlinks.",
+			"of a Compose file, and the ports and private addresses in an env file. They also print the paths of symlinks. They do the same in any directory to which they are steered, even a hidden one.",
 	},
 	{
 		commands:  []string{"lxc-script-versions"},

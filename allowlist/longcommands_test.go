@@ -101,7 +101,7 @@ func TestSummariesOmitNoPathOrProgram(t *testing.T) {
 				}
 			}
 			described := strings.Count(s.text, "`find` starts") + strings.Count(s.text, "`grep -q`")
-			if want := strings.Count(strings.Join(f.Argv, " "), " -exec "); described != want {
+			if want := strings.Count(strings.Join(f.Argv, " "), " -exec") - strings.Count(strings.Join(f.Argv, " "), " -executable"); described != want {
 				t.Errorf("%s: the summary has %d of the %d programs that find starts", f.ID, described, want)
 			}
 		}

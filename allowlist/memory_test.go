@@ -68,13 +68,13 @@ func TestReadersOfUntrustedFilesHaveAMemoryLimit(t *testing.T) {
 		if f.Effect.Has(Activates) {
 			paths = append(paths, "a storage")
 		}
-		if f.ID == "host-workloads" || f.ID == "host-compose-files" { // the exceptions, which docs/guarantees.md states
+		if f.ID == "host-workloads" || f.ID == "host-busybox-compose-files" { // the exceptions, which docs/guarantees.md states
 			if f.MemoryLimit() != nil {
 				t.Errorf("%s must work on a host without prlimit", f.ID)
 			}
 			continue
 		}
-		if paths == nil {
+		if paths == nil || f.ID == "host-compose-files" { // see TestComposeFiltersLimitMemoryAndSkipDevices
 			continue
 		}
 		readers++

@@ -72,7 +72,7 @@ func sameLiterals(f Form, words []string) bool {
 	}
 	for i, w := range words {
 		p := patterns[i]
-		if !hasSlot(p) && p != w || strings.Count(p, "/") != strings.Count(w, "/") {
+		if !hasSlot(p) && p != w || pathSlotIndex(p) < 0 && strings.Count(p, "/") != strings.Count(w, "/") {
 			return false
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 func TestReachOfReportsIsShortAndReadsNoLog(t *testing.T) {
-	const most = 60
+	const most = 62
 	within := FormsWithin(Reports)
 	if len(within) != len(reportCommands) || len(within) > most {
 		t.Errorf("%d names stand for %d commands; at most %d fit an afternoon", len(reportCommands), len(within), most)

@@ -73,7 +73,19 @@ func fieldOf(literal *ast.CompositeLit, name string) ast.Expr {
 
 // arguments returns the expression of each word of a command.
 func (d definitions) arguments(id string) []ast.Expr {
-	return fieldOf(d.commands[id].node.(*ast.CompositeLit), "Argv").(*ast.CompositeLit).Elts
+	words := slices.Clone(fieldOf(d.commands[id].node.(*ast.CompositeLit), "Argv").(*ast.CompositeLit).Elts)
+	for _, list := range d.sharedLists(id) {
+		words = append(words, d.names[list.(*ast.Ident).Name].node.(*ast.ValueSpec).Values[0].(*ast.CompositeLit).Elts...)
+	}
+	return words
+}
+
+// sharedLists returns the names in a command's field then.
+func (d definitions) sharedLists(id string) []ast.Expr {
+	if ByID(id).then == nil {
+		return nil
+	}
+	return fieldOf(d.commands[id].node.(*ast.CompositeLit), "then").(*ast.CompositeLit).Elts
 }
 
 // addUsedBy adds the definitions of which an expression is made, at any depth.
@@ -94,7 +106,7 @@ func linesOfReports(t *testing.T) (commands, patterns int) {
 	commands = countLines(all.names["reportCommands"].text)
 	for _, id := range reportCommands {
 		commands += countLines(all.commands[id].text)
-		for _, word := range all.arguments(id) {
+		for _, word := range slices.Concat(all.arguments(id), all.sharedLists(id)) {
 			all.addUsedBy(word, used)
 		}
 	}

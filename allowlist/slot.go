@@ -25,9 +25,18 @@ func init() {
 	}
 }
 
-// isLiteral reports whether no path segment of an argument could start with a slot.
+// isLiteral reports whether no segment of an argument could start with a slot.
 func isLiteral(pattern string) bool {
-	return !strings.HasPrefix(pattern, "{") && !strings.Contains(pattern, "/{")
+	return !strings.HasPrefix(pattern, "{") && !strings.Contains(pattern, "/{") && pathSlotIndex(pattern) < 0
+}
+
+// segmentsOf splits an argument so that a slot can only be at the head of a segment: before a slot for
+// paths, and otherwise at each slash.
+func segmentsOf(pattern string) (segments []string, separator string) {
+	if i := pathSlotIndex(pattern); i >= 0 {
+		return []string{pattern[:i], pattern[i:]}, ""
+	}
+	return strings.Split(pattern, "/"), "/"
 }
 
 // slotOf returns the slot that pattern begins with, and the literal after it.
@@ -44,7 +53,18 @@ func slotOf(pattern string) (*slot, string) {
 }
 
 func (s *slot) holds(v string) bool {
-	return shapes[s.name]().MatchString(v) && (s.name != "{ip}" || unicast(v))
+	if !shapes[s.name]().MatchString(v) {
+		return false
+	}
+	switch s.name {
+	case "{ip}":
+		return unicast(v)
+	case "{directories}":
+		return areWithinLimits(v)
+	case "{mountpoint}":
+		return len(v) <= longestMountPoint && !isInClusterFilesystem(v)
+	}
+	return true
 }
 
 func unicast(v string) bool {

@@ -161,7 +161,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 }
 
 // foundPath stands for the {} of find's -exec, in a shape that the table of programs accepts.
-const foundPath = "/proc/found"
+// foundDirectory does so for the directory in which -execdir starts a program.
+const foundPath, foundDirectory = "/proc/found", "/proc/beside"
 
 func inputs(c call) string {
 	return strings.Replace(codeList("and", c.operands(PathArgument)...), "`"+foundPath+"`", "that path", 1)
@@ -174,6 +175,9 @@ func grepInput(c call) string {
 	text := "every file"
 	if c.has("--include") {
 		text = "the files named " + codeList("or", c.values("--include")...)
+	}
+	if slices.Contains(c.words, foundDirectory) && slices.Contains(c.words, noSubdirectory) {
+		return text + " directly in that path's directory, except symlinks, devices and those named " + codeList("or", c.values("--exclude")...)
 	}
 	text += " at or below " + inputs(c)
 	if c.has("--exclude") {
@@ -343,7 +347,7 @@ func (s *summariser) templateFields(template string) string {
 	return "the fields " + codeList("and", fields...) + keys + ", and the labels " + codeList("and", labels...)
 }
 
-var formatDirective = regexp.MustCompile(`%[ACT]?.`)
+var formatDirective = regexp.MustCompile(`%(?:[ACT]|\.9)?.`)
 
 func (s *summariser) format(program, format string) string {
 	var parts []string

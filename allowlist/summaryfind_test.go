@@ -24,10 +24,12 @@ func rulesOf(c call) (rules [][]term) {
 		}
 		t.name, words = words[0], words[1:]
 		switch {
-		case t.name == "-exec":
+		case t.name == "-exec", t.name == "-execdir":
 			end := slices.IndexFunc(words, func(word string) bool { return word == ";" || word == "+" })
 			t.command, words = slices.Clone(words[:end]), words[end+1:]
-			if t.command[end-1] == "{}" {
+			if t.name == "-execdir" {
+				t.command = append(t.command[:end-2], foundDirectory)
+			} else if t.command[end-1] == "{}" {
 				t.command[end-1] = foundPath
 			} else if t.command[end-1] == statusBesideNet {
 				t.command[end-1] = "/proc/PID/status"
@@ -104,7 +106,7 @@ func (s *summariser) rule(terms []term, isFirst bool) string {
 			act("prints " + s.format("find", t.value))
 		case t.name == "-exec" && path.Base(t.command[0]) == "printf":
 			act("starts `printf`, which prints a heading")
-		case t.name == "-exec":
+		case t.name == "-exec", t.name == "-execdir":
 			c, _ := innermost(t.command) // the whole command has been unwrapped
 			reads, prints := s.describe(c)
 			act(fmt.Sprintf("starts `%s`, which reads %s. It prints %s", c.program, reads, prints))
@@ -135,7 +137,12 @@ func (s *summariser) condition(t term) string {
 	case "-lname":
 		return "its link target" + is + "`" + t.value + "`"
 	case "-exec":
-		if c, _ := innermost(t.command); t.isNegated && c.has("-q") && c.has("--include") {
+		if c, _ := innermost(t.command); t.isNegated && c.has("-F") {
+			return "`grep -q` finds none of " + codeList("and", c.values("-e")...) + " in `/proc/mounts`"
+		} else if t.isNegated && c.has("--devices") {
+			reads, prints := s.describe(c)
+			return "`prlimit` or GNU's `grep` fails when `find` starts them, which reads " + reads + " and prints " + prints
+		} else if t.isNegated && c.has("-q") && c.has("--include") {
 			return "`grep -q` does not find " + s.meaning(filterMeanings, c.operands(PatternArgument)[0]) +
 				" in its " + codeList("or", c.values("--include")...)
 		} else if t.isNegated && c.has("-q") && !c.has("-r") {

@@ -63,7 +63,7 @@ var lexers = []lexer{
 	}},
 	{"Compose's inputs", argv{composeReferences, composeVariables}, []lexerToken{
 		{what: "A path", pattern: `[\w./$}{:~@+-]+`},
-		{what: "Keywords", pattern: `include|extends|env_file|required: false|[$,\[]`},
+		{what: "Keywords", pattern: `include|extends|env_file|label_file|required: false|[$,\[]`},
 	}},
 	{"Env files", argv{envClaims}, []lexerToken{
 		{what: "A port", pattern: `[0-9]{1,5}`},

@@ -65,9 +65,10 @@ var traits = map[Trait]argv{
 		"qemu-services", "qemu-kernel-tables", "qemu-df", "qemu-df-inodes", "qemu-route-rules",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-docker-groups", "qemu-docker-health",
 		"qemu-docker-logs", "qemu-docker-logs-tail", "qemu-docker-image-inspect",
-		"qemu-docker-env-files", "qemu-docker-objects", "qemu-compose-files", "qemu-compose-mount",
+		"qemu-docker-env-files", "qemu-docker-objects",
+		"qemu-compose-files", "qemu-busybox-compose-files",
 	},
-	MarksDenied: {"qemu-compose-files", "qemu-compose-mount"},
+	MarksDenied: {"qemu-compose-files", "qemu-busybox-compose-files"},
 	PartialWithoutRoot: {
 		"qemu-survey", "qemu-busybox-survey", "qemu-processes", "qemu-overview",
 		"qemu-container-sockets",

@@ -147,6 +147,7 @@ var forms = map[string]string{
 	"probe_resolve":        `a domain on the internet, such as "cloudflare.com"`,
 	"probe_exclude":        `a list such as ["wiki.example.com", "*.lab.example.com", "10.0.0.5:8080", "103"]`,
 	"probe_paths":          `a list of sites with paths, such as ["wiki.example.com -> /health"]`,
+	"search_wake":          `a list of VMIDs in quotes, such as ["104", "110"]`,
 	"probe_wake":           `a list of guests in quotes, such as ["104", "films"]`,
 	"devices":              `a list such as ["nas -> tcp://192.168.1.20:2049", "router -> http://192.168.1.1", "dns://192.168.1.2"]`,
 	"sites":                `a list such as ["https://wiki.example.com -> http://103:8080"]`,

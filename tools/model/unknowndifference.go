@@ -43,6 +43,7 @@ const (
 	UnknownByInputs      UnknownCause = "inputs_not_read"
 	UnknownByTime        UnknownCause = "time_not_usable"
 	UnknownByTouch       UnknownCause = "file_touched"
+	UnknownByDirectory   UnknownCause = "directory_changed"
 	UnknownByVariable    UnknownCause = "path_has_variable"
 	UnknownByOverride    UnknownCause = "other_files_differ"
 	UnknownByCopy        UnknownCause = "container_copied"
@@ -61,7 +62,7 @@ func (c UnknownCause) reason(file string) string {
 	case UnknownWithoutEnv:
 		return "no env file sets the variables of " + file + ", so .env is missing or a shell has set them"
 	case UnknownOutsideSearch:
-		return file + " is outside the places and names that are searched"
+		return file + " is not named like a YAML or env file, or has a path that the search does not accept"
 	case UnknownBehindStop:
 		return "an input is behind the symlink or mount " + file
 	case UnknownByInputs:
@@ -73,6 +74,8 @@ func (c UnknownCause) reason(file string) string {
 		return "the time of " + file + " is unset or in the future"
 	case UnknownByTouch:
 		return file + " has an old time, but was replaced or given an owner or mode after the containers were made"
+	case UnknownByDirectory:
+		return "something was removed from " + file + " after the containers were made, which may have been .env"
 	case UnknownByVariable:
 		return "a variable decides whether " + file + " is an input"
 	case UnknownByOverride:

@@ -41,9 +41,15 @@ func (links Symlinks) Add(line string) {
 
 // Resolve follows the known symlinks in an absolute path. One that loops stays as it is.
 func (links Symlinks) Resolve(name string) string {
+	resolved, _ := links.Follow(name)
+	return resolved
+}
+
+// Follow is [Symlinks.Resolve], and also returns the symlinks that it has followed.
+func (links Symlinks) Follow(name string) (resolved string, followed []string) {
 	const mostLinks = 40 // as in Linux
-	resolved, rest := "/", name
-	for followed := 0; rest != ""; {
+	resolved = "/"
+	for rest := name; rest != ""; {
 		var segment string
 		segment, rest, _ = strings.Cut(rest, "/")
 		next := path.Join(resolved, segment)
@@ -52,12 +58,12 @@ func (links Symlinks) Resolve(name string) string {
 		case !isLink:
 			resolved = next
 			continue
-		case followed == mostLinks:
-			return path.Clean(name)
+		case len(followed) == mostLinks:
+			return path.Clean(name), followed
 		case path.IsAbs(text):
 			resolved = "/"
 		}
-		rest, followed = text+"/"+rest, followed+1
+		rest, followed = text+"/"+rest, append(followed, next)
 	}
-	return resolved
+	return resolved, followed
 }

@@ -34,12 +34,14 @@ var successors = map[string]substitute{
 	"host-proxy-routes":    {id: "host-proxy-config"},
 	"local-notes":          {id: "local-dump-notes"},
 	"lxc-automounts":       {id: "lxc-mount-tables", isRecordedToo: true},
+	"lxc-compose-mount":    {id: "lxc-compose-files"},
 	"lxc-container-routes": {id: "lxc-container-config"},
 	"lxc-dhcp-dnsmasq":     {id: "lxc-dhcp-records"},
 	"lxc-mounts":           {id: mountTableCommand},
 	"lxc-traefik-routes":   {id: "lxc-traefik-config"},
 	"pbs-chunks":           {id: "pbs-gc-status"},
 	"pbs-jobs":             {id: "pbs-job-results"},
+	"qemu-compose-mount":   {id: "qemu-compose-files"},
 	"qemu-dhcp-records":    {id: "qemu-dhcp-config"},
 	"qemu-proxy-routes":    {id: "qemu-proxy-config"},
 	"storage-notes":        {id: "storage-dump-notes"},
@@ -55,8 +57,19 @@ func CurrentKey(key string) string {
 		return key
 	case keyParametersOf(next.id) == nil:
 		return next.id
+	case strings.HasSuffix(id, "-compose-mount"):
+		return next.id + withoutUnusedStart(strings.TrimPrefix(key, id))
 	}
 	return next.id + strings.TrimPrefix(key, id)
+}
+
+// withoutUnusedStart turns the parameters +VMID+SECONDS+opt+none+none and +VMID+SECONDS+none+mnt+disk into those for
+// a mount point.
+func withoutUnusedStart(parameters string) string {
+	if shorter := strings.Replace(parameters, "+none+none", "", 1); shorter != parameters {
+		return shorter
+	}
+	return strings.Replace(parameters, "+none", "", 1)
 }
 
 // migrate renames the entries of removed commands. If their successor has printed something too, that stays.

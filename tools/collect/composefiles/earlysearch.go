@@ -7,11 +7,11 @@ import (
 )
 
 // EarlySearch is for a call that will use [Read]. Its commands then run beside those that list containers.
-var EarlySearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: startSearch, OnListed: startMountSearch}
+var EarlySearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: startSearch, OnListed: startFirstSearch}
 
 // SparingSearch is [EarlySearch] for a call with more urgent requests to guest agents, of which a node runs only
 // four at once. In a VM that is new to it, the search begins only when it is asked for.
-var SparingSearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: withoutAgents(startSearch), OnListed: withoutAgents(startMountSearch)}
+var SparingSearch = &docker.EarlyRead{OnReached: startInKnownVM, OnRunning: withoutAgents(startSearch), OnListed: withoutAgents(startFirstSearch)}
 
 func usesAgent(s *session.Session, p *docker.DockerPlace) bool {
 	return p.IsReadAsVM() && vm.MayBundle(s, p.Guest)
@@ -29,25 +29,30 @@ func withoutAgents(start docker.EarlyStep) docker.EarlyStep {
 // reads nothing unless Docker runs.
 func startInKnownVM(s *session.Session, p *docker.DockerPlace) {
 	if usesAgent(s, p) && docker.HadContainers(s, p) {
-		docker.ReadAhead(s, p, cacheComposeFiles)
+		startRememberedSearch(s, p)
 	}
 }
 
 func startSearch(s *session.Session, p *docker.DockerPlace) {
-	docker.ReadAhead(s, p, cacheComposeFiles)
-	docker.ReadAhead(s, p, cacheObjects)
+	startRememberedSearch(s, p)
+	if !p.IsReadAsVM() { // whose search lists them
+		docker.ReadAhead(s, p, cacheObjects)
+	}
 }
 
-// startMountSearch needs the list of containers, whose files show which further filesystems to search.
-func startMountSearch(s *session.Session, p *docker.DockerPlace) {
-	if p.HasRootDocker() && p.Guest != nil {
+func startRememberedSearch(s *session.Session, p *docker.DockerPlace) {
+	if docker.LoadSearchPlan(s, p) != nil {
+		docker.ReadAhead(s, p, cacheSearch)
+	}
+}
+
+// startFirstSearch is for a machine that was never searched. The list of its containers shows where to look.
+func startFirstSearch(s *session.Session, p *docker.DockerPlace) {
+	if p.HasRootDocker() {
 		docker.ReadAhead(s, p, cacheSearch)
 	}
 }
 
 // These only fill the session's cache, from which a later reader also gets any error.
-func cacheComposeFiles(s *session.Session, p *docker.DockerPlace) {
-	_, _ = searchComposeFiles(s, p, usualSearch(p))
-}
-func cacheSearch(s *session.Session, p *docker.DockerPlace)  { _, _ = searchDisks(s, p, usualSearch(p)) }
+func cacheSearch(s *session.Session, p *docker.DockerPlace)  { searchFirst(s, p) }
 func cacheObjects(s *session.Session, p *docker.DockerPlace) { _, _ = readObjects(s, p) }

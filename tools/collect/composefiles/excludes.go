@@ -1,6 +1,8 @@
 package composefiles
 
 import (
+	"slices"
+
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/session"
 )
@@ -11,12 +13,16 @@ func FindPxarExcludes(s *session.Session, p *docker.DockerPlace) ([]string, erro
 	if !p.HasRootDocker() {
 		return nil, nil
 	}
-	m, err := searchComposeFiles(s, p, usualSearch(p))
+	found, sent, err := searchStacks(s, p, usualSearch(p))
 	var sources []string
 	for _, c := range p.Containers {
 		for _, mount := range c.Mounts {
-			sources = append(sources, m.Search.Links.Resolve(mount.Source)+"/")
+			sources = append(sources, found.Links.Resolve(mount.Source))
 		}
 	}
-	return withMounts(s, p, m.Search, usualSearch(p), func() []string { return sources }).PxarExcludes, err
+	if sent.Mounts = disksOf(s, p, found, sources); sent.Mounts == nil {
+		return found.PxarExcludes, err
+	}
+	onDisks, _ := searchBy(s, p, &sent, usualSearch(p)) // an error would be that of the root again
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(found.PxarExcludes, onDisks.PxarExcludes)))), err
 }

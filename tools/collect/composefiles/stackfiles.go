@@ -18,12 +18,12 @@ func Read(s *session.Session, p *docker.DockerPlace, patience Patience) (stackfi
 	if !p.HasRootDocker() {
 		return stackfiles.Machine{}, nil
 	}
-	m, searchErr := searchDisks(s, p, usualSearch(p))
-	if m.IsCut && patience == WaitUntilSure {
-		m, searchErr = searchDisks(s, p, longSearch)
+	found, _, searchErr := searchStacks(s, p, usualSearch(p))
+	if found.IsCut && patience == WaitUntilSure {
+		found, _, searchErr = searchStacks(s, p, longSearch)
 	}
 	objects, err := readObjects(s, p)
-	m.Objects = objects
+	m := stackfiles.Machine{Search: found, Objects: objects}
 	if err = cmp.Or(searchErr, err); session.IsUnrecorded(err) {
 		err = nil
 	}
@@ -43,32 +43,9 @@ func ReadDockerObjects(s *session.Session, p *docker.DockerPlace) (stackfiles.Ob
 	return readObjects(s, p)
 }
 
-// searchDisks is searchComposeFiles with the further filesystems that hold a known stack.
-func searchDisks(s *session.Session, p *docker.DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
-	m, err := searchComposeFiles(s, p, limit)
-	m.Search = withStackMounts(s, p, m.Search, limit)
-	return m, err
-}
-
-// searchComposeFiles has Docker's objects only for a VM.
-func searchComposeFiles(s *session.Session, p *docker.DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
-	key := session.Question{Entry: p.Entry, Form: "compose files " + p.Place.Type, Values: p.Vmid() + " " + limit.String()}
-	return session.Cached(s, key, func() (stackfiles.Machine, error) {
-		out, err := guestos.RunOnce(s, p.ReadAs(), "compose-files", []string{limit.String()})
-		if err != nil && session.AsError(err).Code == show.Timeout {
-			return cutSearch(), nil
-		}
-		if err != nil {
-			return stackfiles.Machine{}, err
-		}
-		search := stackfiles.ParseSearch(out.Exit, out.Stdout, out.Stderr)
-		return stackfiles.Machine{Search: search, Objects: stackfiles.ParseObjects(out.Stdout)}, nil
-	})
-}
-
 func readObjects(s *session.Session, p *docker.DockerPlace) (stackfiles.Objects, error) {
 	if p.IsReadAsVM() {
-		if m, _ := searchComposeFiles(s, p, usualSearch(p)); m.Images.IsKnown {
+		if m := searchFirst(s, p); m.Images.IsKnown {
 			return m.Objects, nil
 		}
 	}

@@ -2,59 +2,27 @@ package composefiles
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect/docker"
-	"pvelens/tools/collect/guestos"
-	"pvelens/tools/concurrent"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
-// withStackMounts extends a search to the further filesystems of a guest that hold a known stack. Through
-// a guest agent, that would cost a round of its own.
-func withStackMounts(s *session.Session, p *docker.DockerPlace, search stackfiles.Search, limit searchLimit) stackfiles.Search {
-	return withMounts(s, p, search, limit, func() []string { return knownComposeFiles(s, p) })
-}
-
-// withMounts extends it to those that hold one of some paths.
-func withMounts(s *session.Session, p *docker.DockerPlace, search stackfiles.Search, limit searchLimit, paths func() []string) stackfiles.Search {
-	const mostMounts = 3
-	if len(search.LocalMounts) == 0 || p.Guest == nil || p.Guest.Config == nil || p.Fallback != nil || p.IsReadAsVM() && p.Guest.Route() == nil {
-		return search
+// MayStartAt reports whether a search may start at the mount point of a further disk. In a guest, that must wake no
+// disk, unless the profile allows it. A Docker host does not tell which of its disks may sleep.
+func MayStartAt(s *session.Session, p *docker.DockerPlace, mount string) bool {
+	if mount == "/" || !allowlist.IsSteerable(mount) {
+		return false
 	}
-	files := paths()
-	mounts := show.Only(search.LocalMounts, func(mount string) bool {
-		holds := func(file string) bool { return strings.HasPrefix(file, mount+"/") }
-		return slices.ContainsFunc(files, holds) && StartAt(p.Guest.Type, p.Guest.Config.Current, mount) != nil
-	})
-	mounts = mounts[:min(len(mounts), mostMounts)]
-	found := concurrent.Each(mounts, func(mount string) stackfiles.Search {
-		out, err := guestos.RunOnce(s, p.ReadAs(), "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
-		if err != nil {
-			return stackfiles.Search{IsCut: !session.IsUnrecorded(err)}
-		}
-		return stackfiles.ParseSearch(out.Exit, out.Stdout, out.Stderr)
-	})
-	for i, mount := range mounts {
-		search = search.With(mount, found[i])
+	if p.Guest == nil {
+		return true
 	}
-	return search
-}
-
-func knownComposeFiles(s *session.Session, p *docker.DockerPlace) (files []string) {
-	for _, c := range p.Listed {
-		if c.Compose != nil {
-			files = append(files, c.Compose.ConfigFiles...)
-		}
-	}
-	for _, stack := range docker.LoadSeenStacks(s, p) {
-		files = append(files, stack.Files...)
-	}
-	return files
+	mayWake := slices.Contains(s.Profile.SearchWake, strconv.Itoa(p.Guest.VMID))
+	return mayWake || p.Guest.Config != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)
 }
 
 // StartAt returns the parameters with which a search starts at a guest's mount point, or nil if it cannot or
@@ -73,8 +41,8 @@ func mountValues(mount string) []string {
 		values = []string{"none", parent, name}
 	}
 	const anyVMID = "100"
-	form := allowlist.ByID("lxc-compose-mount")
-	if _, err := allowlist.Check(form.Role, form.Words(append([]string{anyVMID, longSearch.String()}, values...)...)...); err != nil {
+	form := allowlist.ByID("lxc-data-paths")
+	if _, err := allowlist.Check(form.Role, form.Words(append([]string{anyVMID}, values...)...)...); err != nil {
 		return nil
 	}
 	return values

@@ -2,6 +2,7 @@ package containerhistory
 
 import (
 	"os"
+	"slices"
 	"time"
 
 	"pvelens/allowlist"
@@ -21,6 +22,22 @@ type storedList struct {
 	Seen []SeenContainer `json:"seen,omitempty"`
 	// Stacks has those of the last inspection, followed by those that were taken down.
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
+	// Search is where their files were last looked for.
+	Search *SearchPlan `json:"search,omitempty"`
+}
+
+// A SearchPlan says where and how to search a machine for Compose files.
+type SearchPlan struct {
+	// Directories are those to which the search is steered, and Mounts those at which it starts besides the root.
+	Directories []string `json:"directories,omitempty"`
+	Mounts      []string `json:"mounts,omitempty"`
+	// LackedGNUAt is when the machine was last found to need the search's variant for BusyBox.
+	LackedGNUAt time.Time `json:"lacked_gnu_at,omitzero"`
+}
+
+// Equal reports whether two plans would be stored alike.
+func (p SearchPlan) Equal(other SearchPlan) bool {
+	return slices.Equal(p.Directories, other.Directories) && slices.Equal(p.Mounts, other.Mounts) && p.LackedGNUAt.Equal(other.LackedGNUAt)
 }
 
 const bundlePause = 24 * time.Hour

@@ -41,10 +41,24 @@ func RememberStackFiles(s *session.Session, p *DockerPlace, checked []stackstate
 	changeStacks(s, p, func(stacks []stackstate.Seen) []stackstate.Seen {
 		return show.Each(stacks, func(stack stackstate.Seen) stackstate.Seen {
 			found := model.ValueOr(model.Find(checked, func(c stackstate.Seen) bool { return c.Name == stack.Name }), stack)
-			stack.FilesGone, stack.OptionalInputs = found.FilesGone, found.OptionalInputs
+			stack.FilesGone, stack.OptionalInputs, stack.Versions = found.FilesGone, found.OptionalInputs, found.Versions
 			return stack
 		})
 	})
+}
+
+// LoadSearchPlan returns where the last search for Compose files had to look, or nil. It sends nothing.
+func LoadSearchPlan(s *session.Session, p *DockerPlace) *containerhistory.SearchPlan {
+	return containerhistory.ReadList(seenFile(s, p)).Search
+}
+
+// RememberSearchPlan stores where the next search should look.
+func RememberSearchPlan(s *session.Session, p *DockerPlace, plan containerhistory.SearchPlan) {
+	file := seenFile(s, p)
+	if list := containerhistory.ReadList(file); list.Search == nil || !list.Search.Equal(plan) {
+		list.Search = &plan
+		containerhistory.StoreList(s, file, list)
+	}
 }
 
 func changeStacks(s *session.Session, p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {

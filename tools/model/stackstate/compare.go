@@ -35,7 +35,7 @@ func (f Facts) compare(name string, members []model.Container) Stack {
 		}
 	}
 	c.findLeftovers()
-	for _, beside := range show.Groups(c.services, func(m model.Container) string { return m.WorkingDir }) {
+	for _, beside := range byDirectory(c.services) {
 		inputs := c.inputsOf(beside)
 		c.compareTimes(inputs, beside)
 		c.findLostInputs(inputs, beside)

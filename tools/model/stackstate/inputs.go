@@ -23,13 +23,13 @@ type input struct {
 	isGuess bool
 	// isOptional is set if Compose does without it.
 	isOptional bool
-	// touchedAt is set if it may have been replaced then, whatever its modification time says.
-	touchedAt time.Time
+	// touch is set if it may have been replaced, whatever its modification time says.
+	touch stackfiles.Change
 }
 
 // editedAt is the last time at which its contents may have changed.
 func (in input) editedAt() time.Time {
-	return show.Either(in.touchedAt.After(in.ModifiedAt), in.touchedAt, in.ModifiedAt)
+	return show.Either(in.touch.At.After(in.ModifiedAt), in.touch.At, in.ModifiedAt)
 }
 
 // A role is what Compose takes from an input.
@@ -39,7 +39,7 @@ const (
 	ofServices    role = iota // a file of the project, or an included one
 	ofBases                   // one that services extend
 	ofVariables               // an env file for the variables in the others
-	ofEnvironment             // an env file that only containers get
+	ofEnvironment             // an env file or label file that only containers get
 )
 
 func (in input) isCompose() bool { return in.role == ofServices || in.role == ofBases }
@@ -92,8 +92,12 @@ func (f Facts) chosenFiles(beside []model.Container) []string {
 
 // inputsOf takes containers with the same directory.
 func (f Facts) inputsOf(beside []model.Container) []input {
-	inputs := f.projectInputs(model.CleanPath(beside[0].WorkingDir), slices.Concat(filesOf(beside), f.chosenFiles(beside)), envFilesOf(beside))
-	return f.withTouches(inputs, beside)
+	return f.withTouches(f.untouchedInputs(beside), beside)
+}
+
+// untouchedInputs is [Facts.inputsOf] without the times at which they may have been replaced.
+func (f Facts) untouchedInputs(beside []model.Container) []input {
+	return f.projectInputs(model.CleanPath(beside[0].WorkingDir), slices.Concat(filesOf(beside), f.chosenFiles(beside)), envFilesOf(beside))
 }
 
 // projectInputs returns the files of a project, with all that they include or extend, and their env files.
@@ -172,6 +176,7 @@ func (w *inputWalk) follow(from input, reference stackfiles.Reference, base stri
 		r = ofServices
 	case reference.Kind == stackfiles.Extended:
 		r = ofBases
+	case reference.Kind == stackfiles.LabelFile:
 	case slices.ContainsFunc(from.References, func(other stackfiles.Reference) bool { return other.Kind == stackfiles.Included }):
 		r = ofVariables // it may belong to an entry of include
 	}
@@ -220,7 +225,7 @@ func (w *inputWalk) resolve(reference stackfiles.Reference, base string) []strin
 	}
 	var all, own []string
 	for _, file := range w.Files.Files {
-		isOfKind := file.IsEnv == (reference.Kind == stackfiles.EnvFile) && (file.IsEnv || file.HasServices || file.References != nil)
+		isOfKind := file.IsEnv == (reference.Kind == stackfiles.EnvFile || reference.Kind == stackfiles.LabelFile) && (file.IsEnv || file.HasServices || file.References != nil)
 		if !isOfKind || !strings.HasSuffix(file.Path, parts[len(parts)-1]) || !shape.MatchString(file.Path) {
 			continue
 		}

@@ -16,36 +16,30 @@ type OptionalInput struct {
 	Until time.Time `json:"until"`
 }
 
-// mayHaveMade reports whether one of some containers is as old as those that the file was seen with.
-func (in OptionalInput) mayHaveMade(members []model.Container) bool {
-	return slices.ContainsFunc(members, func(m model.Container) bool { return !createdAt(m).After(in.Until) })
-}
-
 // optionalInputs returns those that a stack has now, and the earlier ones that may have made one of its containers.
-func (f Facts) optionalInputs(earlier []OptionalInput, members []model.Container) (all []OptionalInput) {
-	services := show.Only(f.located(members), func(m model.Container) bool { return isService(m) && len(m.ConfigFiles) > 0 })
-	for _, beside := range show.Groups(services, func(m model.Container) string { return m.WorkingDir }) {
+func (f Facts) optionalInputs(earlier []OptionalInput, services []model.Container) (all []OptionalInput) {
+	for _, beside := range byDirectory(services) {
 		until := createdAt(slices.MaxFunc(beside, byCreation))
-		for _, in := range show.Only(f.inputsOf(beside), func(in input) bool { return in.isOptional && in.gap == "" }) {
+		for _, in := range show.Only(f.untouchedInputs(beside), func(in input) bool { return in.isOptional && in.gap == "" }) {
 			all = append(all, OptionalInput{in.Path, until})
 		}
 	}
 	return append(all, show.Only(earlier, func(in OptionalInput) bool {
-		return in.mayHaveMade(services) && !slices.ContainsFunc(all, func(found OptionalInput) bool { return found.Path == in.Path })
+		return hasOlder(services, in.Until) && !slices.ContainsFunc(all, func(found OptionalInput) bool { return found.Path == in.Path })
 	})...)
 }
 
 // findLostInputs takes containers with the same directory. Either an earlier call has seen the file, or the
-// variables must have come from somewhere.
+// variables must have come from somewhere, or the directory has lost something.
 func (c *comparison) findLostInputs(inputs []input, beside []model.Container) {
 	if seen := model.Find(c.Seen, func(s Seen) bool { return s.Name == c.Name }); seen != nil {
 		for _, in := range seen.OptionalInputs {
-			if in.mayHaveMade(beside) && c.Files.Lacks(in.Path) {
+			if hasOlder(beside, in.Until) && c.Files.Lacks(in.Path) {
 				c.unknown(model.UnknownByMissingFile, in.Path)
 			}
 		}
 	}
-	if hasManagersVariables(beside[0]) || slices.ContainsFunc(inputs, func(in input) bool { return in.role == ofVariables }) {
+	if hasSourceOfVariables(inputs, beside) {
 		return
 	}
 	for _, in := range show.Only(inputs, func(in input) bool { return in.isCompose() && !in.isGuess }) {
@@ -53,6 +47,23 @@ func (c *comparison) findLostInputs(inputs []input, beside []model.Container) {
 			c.unknown(model.UnknownWithoutEnv, in.Path)
 		}
 	}
+	if c.mayHaveLostEnvFile(inputs, beside) {
+		c.unknown(model.UnknownByDirectory, model.CleanPath(beside[0].WorkingDir))
+	}
+}
+
+// mayHaveLostEnvFile is for a stack that no earlier call has seen, and whose variables can do without .env.
+func (f Facts) mayHaveLostEnvFile(inputs []input, beside []model.Container) bool {
+	_, wasSeen := f.seenVersion(filesOf(beside)[0], beside)
+	hasVariables := slices.ContainsFunc(inputs, func(in input) bool { return in.isCompose() && in.HasVariables })
+	if wasSeen || !hasVariables || hasSourceOfVariables(inputs, beside) {
+		return false
+	}
+	return f.Files.LostEntryAt(model.CleanPath(beside[0].WorkingDir)).After(createdAt(slices.MinFunc(beside, byCreation)))
+}
+
+func hasSourceOfVariables(inputs []input, beside []model.Container) bool {
+	return hasManagersVariables(beside[0]) || slices.ContainsFunc(inputs, func(in input) bool { return in.role == ofVariables })
 }
 
 // hasManagersVariables reports whether a program sets a stack's variables without an env file.

@@ -27,7 +27,7 @@ func (f Facts) Naming(stacks []Stack) Naming {
 	isInput := map[string]bool{}
 	for _, stack := range stacks {
 		for _, in := range stack.inputs {
-			isInput[in.Path] = true
+			isInput[f.Files.RealPath(in.Path)] = true
 		}
 	}
 	n := Naming{Files: f.namingFiles(isInput), Doubts: Doubts{AddressScope: DockerLANs}}

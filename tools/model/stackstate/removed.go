@@ -25,17 +25,17 @@ func (f Facts) Removed() (stacks []Stack) {
 	for name, members := range model.Projects(slices.Concat(f.Containers, f.Others)) {
 		live[name] = true
 		for _, file := range filesOf(f.located(members)) {
-			isTaken[file] = true
+			isTaken[f.Files.RealPath(file)] = true
 		}
 	}
-	isFree := func(file string) bool { return !isTaken[file] }
+	isFree := func(file string) bool { return !isTaken[f.Files.RealPath(file)] }
 	// A stack that was seen is never matched with another file, or an example would revive it.
 	isSettled, isOfSeen := map[string]bool{}, map[string]bool{}
 	for _, seen := range f.Seen {
 		seen, files := f.find(seen)
 		isSettled[seen.Name] = files.IsKnown || seen.FilesGone
 		for _, file := range files.Value {
-			isOfSeen[file] = true
+			isOfSeen[f.Files.RealPath(file)] = true
 		}
 		isUnchecked := !files.IsKnown && !seen.FilesGone && !seen.HasManagerPaths && f.Now.Sub(seen.LastSeen) < uncheckedFor
 		if isUnchecked {
@@ -82,7 +82,8 @@ func (f Facts) Checked() []Seen {
 	projects := model.Projects(f.Containers)
 	return show.Each(f.Seen, func(seen Seen) Seen {
 		if members := projects[seen.Name]; members != nil {
-			seen.OptionalInputs = f.optionalInputs(seen.OptionalInputs, members)
+			services := show.Only(f.located(members), func(m model.Container) bool { return isService(m) && len(m.ConfigFiles) > 0 })
+			seen.OptionalInputs, seen.Versions = f.optionalInputs(seen.OptionalInputs, services), f.versions(seen.Versions, services)
 		} else if _, files := f.find(seen); files.IsKnown {
 			seen.FilesGone = files.Value == nil
 		}

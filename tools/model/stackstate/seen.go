@@ -27,6 +27,7 @@ type Seen struct {
 	// FilesGone is set if the last search that could tell did not find its files.
 	FilesGone      bool            `json:"files_gone,omitempty"`
 	OptionalInputs []OptionalInput `json:"optional_inputs,omitempty"`
+	Versions       []SeenVersion   `json:"versions,omitempty"`
 }
 
 // A Member is a container of a stack that was seen.
@@ -53,7 +54,9 @@ func Learn(earlier []Seen, containers []model.Container, now time.Time) (seen []
 		switch {
 		case len(members) > 0 && !slices.ContainsFunc(members, func(c model.Container) bool { return c.Told == nil }):
 			stack := seenOf(name, members, now)
-			stack.OptionalInputs = model.ValueOr(before, stack).OptionalInputs
+			if before != nil {
+				stack.OptionalInputs, stack.Versions = before.OptionalInputs, before.Versions
+			}
 			seen = append(seen, stack)
 		case before != nil && (len(members) > 0 || !slices.ContainsFunc(own, func(c model.Container) bool { return !c.OneOff })):
 			seen = append(seen, *before)

@@ -84,8 +84,8 @@ func (c *comparison) compareTime(in input, newest model.Container) bool {
 		c.unknown(in.gap, in.Path)
 	case !c.hasUsableTime(in):
 		c.unknown(model.UnknownByTime, in.Path)
-	case !in.ModifiedAt.After(createdAt(newest)) && in.touchedAt.After(createdAt(newest)):
-		c.unknown(model.UnknownByTouch, in.Path)
+	case !in.ModifiedAt.After(createdAt(newest)) && in.touch.At.After(createdAt(newest)):
+		c.unknown(model.UnknownByTouch, in.touch.Path)
 	case !in.ModifiedAt.After(createdAt(newest)), slices.Contains(c.Differences, newer):
 	case in.isGuess:
 		c.unknown(model.UnknownByVariable, in.Path)

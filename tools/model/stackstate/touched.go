@@ -1,7 +1,6 @@
 package stackstate
 
 import (
-	"path"
 	"slices"
 	"time"
 
@@ -17,46 +16,48 @@ const (
 	sweepWhileRunning = 2 * time.Minute
 )
 
-// withTouches dates the inputs whose inodes have changed by themselves since the oldest of some containers was made.
-// That is all that shows of cp -p, rsync -a or mv, but a chown or chmod of the file looks the same.
+// withTouches dates the inputs that may have been replaced since the oldest of some containers was made, although their
+// modification times are older. That is what cp -p, rsync -a and mv do.
 func (f Facts) withTouches(inputs []input, beside []model.Container) []input {
-	since := createdAt(slices.MinFunc(beside, byCreation))
 	return show.Each(inputs, func(in input) input {
-		if in.IsTouched() && in.ChangedAt.After(since) && !in.ChangedAt.After(f.Now.Add(clockSkew)) && !f.isSwept(in.File, since, beside) {
-			in.touchedAt = in.ChangedAt
+		if in.gap == "" {
+			in.touch = f.lastTouch(in.File, beside)
 		}
 		return in
 	})
 }
 
-// isSwept reports whether a file was changed together with the whole machine, with a tree that has more than its
-// own directory, or with all other files of a machine's only directory. Such a change leaves no older file behind.
-func (f Facts) isSwept(file stackfiles.File, since time.Time, beside []model.Container) bool {
-	if target, isLink := f.Files.File(file.Target); isLink {
-		file = target
+// lastTouch goes by change times, in which a new owner or mode looks like a replacement. An earlier call that has seen
+// the file with these containers can tell them apart, and also notices what no change time shows any more.
+func (f Facts) lastTouch(file stackfiles.File, beside []model.Container) (last stackfiles.Change) {
+	earlier, wasSeen := f.seenVersion(file.Path, beside)
+	if wasSeen && earlier.Version == file.Version {
+		return last
 	}
-	isTogether := func(other time.Time) bool { return areTogether(other, file.ChangedAt, beside) }
-	if system := f.Files.SystemChangedAt; system.After(since) && (system.After(file.ChangedAt) || isTogether(system)) {
-		return true
+	changes := f.Files.ChangesOnTheWay(file.Path)
+	if file.IsTouched() {
+		changes = append(changes, stackfiles.Change{Path: file.Path, At: file.ChangedAt})
 	}
-	own := path.Dir(file.Path)
-	isOlder := func(other stackfiles.File) bool { return !other.IsLink && !other.ChangedAt.After(since) }
-	isAlone := len(f.Files.FilesBelow(own)) == len(f.Files.Files)
-	isWitness := func(other stackfiles.File) bool {
-		isApart := isAlone && other.Path != file.Path || !model.Below(other.Path, own)
-		return !other.IsLink && isApart && other.IsTouched() && isTogether(other.ChangedAt)
-	}
-	for tree := own; tree != "/"; {
-		tree = path.Dir(tree)
-		files := f.Files.FilesBelow(tree)
-		if slices.ContainsFunc(files, isOlder) {
-			return false
-		}
-		if slices.ContainsFunc(files, isWitness) {
-			return true
+	since := createdAt(slices.MinFunc(beside, byCreation))
+	for _, change := range changes {
+		isNews := change.At.After(since) && !change.At.After(f.Now.Add(clockSkew)) && !f.isRestored(file, change.At, beside)
+		if isNews && !change.At.Before(last.At) {
+			last = change
 		}
 	}
-	return false
+	if wasSeen && last.At.IsZero() && !f.isRestored(file, file.ChangedAt, beside) {
+		last = stackfiles.Change{Path: file.Path, At: earlier.Until.Add(time.Second)}
+	}
+	return last
+}
+
+// isRestored reports whether a change is part of one to the whole machine or to a file's whole filesystem, after some
+// containers were made. A restore, a migration and a move to another storage keep all contents.
+func (f Facts) isRestored(file stackfiles.File, changed time.Time, beside []model.Container) bool {
+	since := createdAt(slices.MinFunc(beside, byCreation))
+	system, born := f.Files.SystemChangedAt, f.Files.FilesystemBornAt(file.Path)
+	isWithSystem := system.After(since) && (system.After(changed) || areTogether(system, changed, beside))
+	return isWithSystem || born.After(since) && areTogether(born, changed, beside)
 }
 
 // areTogether reports whether one command can have made a change after another. No container starts during a restore.

@@ -46,7 +46,7 @@ func TestEditsThatKeepAFilesTime(t *testing.T) {
 				container.Created, container.Started = &made, &made
 			}
 			testbed.SetUp(t, `sleep 1.1; cd /opt/stacks/shop; `+c.script) // stat prints whole seconds
-			m.files.Search = stackfiles.ParseSearch(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil)
+			m.files.Search = stackfiles.Request{}.Parse(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil)
 			facts := m.facts()
 			facts.Now = time.Now()
 			if shop := facts.Stacks()[0]; timeVerdict(&shop) != c.want || (shop.Preview != "") != (c.want != "") {

@@ -12,11 +12,14 @@ type keywords struct {
 	// usualEnvFiles counts "env_file: .env".
 	usualEnvFiles int
 
-	hasServices, hasProfiles, definesLAN bool
+	hasServices, hasVariables, hasProfiles, definesLAN bool
 }
 
 func keywordsIn(lines []string) keywords {
 	found := keywords{references: map[ReferenceKind]int{}}
+	const variable = "${"
+	found.hasVariables = slices.Contains(lines, variable)
+	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return line == variable })
 	margin := func(line string) int { return len(line) - len(strings.TrimLeft(line, " ")) }
 	top := 0 // the margin of the sections
 	if len(lines) > 0 {
@@ -47,8 +50,8 @@ func keywordsIn(lines []string) keywords {
 			if value != "" {
 				found.usualEnvFiles++
 			}
-		case string(Extended):
-			found.references[Extended]++
+		case string(Extended), string(LabelFile):
+			found.references[ReferenceKind(key)]++
 		}
 	}
 	return found

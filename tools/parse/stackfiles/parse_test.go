@@ -67,7 +67,7 @@ func TestFailuresLeaveFactsUnknown(t *testing.T) {
 		{1, "find: 'stat': No such file or directory\n", false, true},
 		{124, "", false, false},
 	} {
-		s := ParseSearch(c.exit, []byte(oneFile), []byte(c.stderr))
+		s := Request{}.Parse(c.exit, []byte(oneFile), []byte(c.stderr))
 		if s.Lacks("/opt/c.yml") != c.isComplete || s.Project("/opt/a.yml").Services.IsKnown != c.isKnown {
 			t.Errorf("%d, %q: got %+v", c.exit, c.stderr, s)
 		}
@@ -100,7 +100,7 @@ func TestAnonymisedOutputKeepsItsFacts(t *testing.T) {
 		}
 		return text
 	}
-	replayed := ParseSearch(0, []byte(out), nil)
+	replayed := Request{}.Parse(0, []byte(out), nil)
 	for _, path := range paths {
 		if got, want := shape(replayed.Project(anonymiser.Text(path))), shape(search.Project(path)); got != want {
 			t.Errorf("%s: got %s\nwant %s", path, got, want)
@@ -142,7 +142,7 @@ func FuzzParseSearch(f *testing.F) {
 	f.Add(oneFile + "/opt/a.yml:    ports:\x00/opt/a.yml:- 1-9:1-9\x00/opt/a.yml:-8}:80\x00/opt/a.yml:- target: 1\x00")
 	f.Add(oneFile + "/opt/a.yml:   \x00/opt/a.yml:\x00")
 	f.Fuzz(func(t *testing.T, out string) {
-		s := ParseSearch(0, []byte(out), nil)
+		s := Request{}.Parse(0, []byte(out), nil)
 		for _, file := range s.Files {
 			if s.Lacks(file.Path) {
 				t.Errorf("%q is found and lacking", file.Path)

@@ -33,7 +33,7 @@ func filter(t *testing.T, paths ...string) (Search, string) {
 	t.Helper()
 	testbed.Needs(t, testbed.GNU)
 	var printed, stderr bytes.Buffer
-	argv := allowlist.ByID("lxc-compose-files").Argv
+	argv := allowlist.ByID("lxc-busybox-compose-files").Argv
 	envGrep := slices.Index(argv, "--null") - 2
 	for i, word := range argv {
 		own := slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
@@ -53,7 +53,7 @@ func filter(t *testing.T, paths ...string) (Search, string) {
 	for i, path := range paths {
 		out += fmt.Sprintf("file 1790000000 1 %d %s\n", i, path)
 	}
-	return ParseSearch(0, []byte(out+printed.String()), nil), printed.String()
+	return Request{}.Parse(0, []byte(out+printed.String()), nil), printed.String()
 }
 
 // matchesIn returns what all patterns have printed, by path.

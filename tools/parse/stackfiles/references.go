@@ -16,9 +16,10 @@ type ReferenceKind string
 
 // The kinds.
 const (
-	Included ReferenceKind = "include"
-	Extended ReferenceKind = "extends"
-	EnvFile  ReferenceKind = "env_file"
+	Included  ReferenceKind = "include"
+	Extended  ReferenceKind = "extends"
+	EnvFile   ReferenceKind = "env_file"
+	LabelFile ReferenceKind = "label_file"
 )
 
 // variableToken is that of composeVariables, which is printed among those of composeReferences.
@@ -31,7 +32,7 @@ func references(tokens []string, found keywords) (all []Reference) {
 	for _, token := range tokens {
 		switch key := ReferenceKind(token); {
 		case token == variableToken:
-		case key == Included, key == Extended, key == EnvFile:
+		case key == Included, key == Extended, key == EnvFile, key == LabelFile:
 			kind = key
 			met[key]++
 		case strings.HasPrefix(token, "required:"):
@@ -51,7 +52,7 @@ func references(tokens []string, found keywords) (all []Reference) {
 	if met[EnvFile] == 0 && found.usualEnvFiles > 0 {
 		all, met[EnvFile] = append(all, Reference{Kind: EnvFile, Path: ".env"}), found.usualEnvFiles
 	}
-	for _, kind := range []ReferenceKind{Included, Extended, EnvFile} {
+	for _, kind := range []ReferenceKind{Included, Extended, EnvFile, LabelFile} {
 		if met[kind] < found.references[kind] {
 			all = append(all, Reference{Kind: kind})
 		}

@@ -202,7 +202,7 @@ func TestAnonymisedScansKeepTheirFacts(t *testing.T) {
 		file + "\x00ipv4_address\x00" + file + "\x00-192.168.77.5\x00" + file + "\x00ports\x00" + file + "\x008002}\x00" +
 		file + "\x001:extends\x00" + file + "\x001:./smith.yaml\x00" + file + "\x001:env_file\x00" + file + "\x001:.env\x00" + file + "\x001:required: false\x00"
 	a := new(recording.Recording).Anonymiser("a key")
-	s := ParseSearch(0, []byte(a.Output("lxc-compose-files", out)), nil)
+	s := Request{}.Parse(0, []byte(a.Output("lxc-compose-files", out)), nil)
 	got, _ := s.File(a.Text(file))
 	link, _ := s.File(a.Text("/opt/a/.env"))
 	want := fmt.Sprintf("[8002] defaults [%s] partly [{extends ./%s false} {env_file .env true}] [8001] literal", a.Text("192.168.77.5"), filepath.Base(a.Text(base)))

@@ -1,21 +1,18 @@
 package stackfiles
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
-	"unicode"
 
-	"pvelens/allowlist"
 	"pvelens/tools/parse"
 )
 
-// A Search is the result of looking for Compose files in the fixed places of a machine.
+// A Search is the result of looking for Compose files in the usual places of a machine, and in some known directories.
 type Search struct {
 	// Files are sorted by path.
 	Files []File
@@ -27,13 +24,23 @@ type Search struct {
 	IsDenied bool
 	// LacksFilter is set if the machine's grep has found keywords, but could not run the filters, like that of BusyBox.
 	LacksFilter bool
+	// LacksGNU is set if the search did not start for that reason. Its variant for BusyBox will.
+	LacksGNU bool
 	// Unsearched are the symlinks, subvolumes and mount points at which it stopped, sorted.
 	Unsearched []string
-	// LocalMounts are those of them that hold a filesystem for disks, unlike a share or an automount.
-	LocalMounts []string
+	// Mounts has the type of each mount point, and SearchedMounts those besides the root at which it has started.
+	Mounts         map[string]string
+	SearchedMounts []string
 
-	// Links are the symlinks that it has passed.
-	Links parse.Symlinks
+	// Steered has the directories to which it was steered, and Directories those of them that exist.
+	Steered     map[string]bool
+	Directories map[string]Directory
+	// EntryTimes are when the entries of those were born, and when the files among them last changed.
+	EntryTimes []time.Time
+
+	// Links are the symlinks that it has passed, and LinkTimes when they were made.
+	Links     parse.Symlinks
+	LinkTimes map[string]time.Time
 	// Devices has the local path that a volume is bound to, by the volume's name.
 	Devices map[string]string
 	// PxarExcludes are the files of that name that it has passed, unless they are empty.
@@ -42,53 +49,18 @@ type Search struct {
 	SystemChangedAt time.Time
 }
 
-// FilesBelow returns the files in a directory and its subdirectories.
-func (s Search) FilesBelow(dir string) []File {
-	index := func(path string) int {
-		i, _ := slices.BinarySearchFunc(s.Files, path, func(f File, path string) int { return strings.Compare(f.Path, path) })
-		return i
-	}
-	dir = strings.TrimSuffix(dir, "/")
-	return s.Files[index(dir+"/"):index(dir+"0")] // the character after the slash
-}
-
-// File returns the file at a path on the machine.
-func (s Search) File(path string) (File, bool) {
-	i, isFound := slices.BinarySearchFunc(s.Files, path, func(f File, path string) int { return strings.Compare(f.Path, path) })
-	if !isFound {
-		return File{}, false
-	}
-	return s.Files[i], true
-}
-
-// Lacks reports whether a file is certainly gone: a complete search would have found it.
-func (s Search) Lacks(file string) bool {
-	_, isFound := s.File(file)
-	return !isFound && s.IsComplete && IsSearched(file) && s.StopBefore(file) == ""
-}
-
-// StopBefore returns the one of Unsearched that is on the way to a file, or "".
-func (s Search) StopBefore(file string) string {
-	for start := startOf(file); path.IsAbs(file) && file != start && file != "/"; file = path.Dir(file) {
-		if _, isStop := slices.BinarySearch(s.Unsearched, file); isStop {
-			return file
-		}
-	}
-	return ""
-}
-
-// With adds the result of searching one of LocalMounts.
+// With adds the result of searching a further filesystem. Give one that is mounted inside another after that.
 func (s Search) With(mount string, below Search) Search {
 	s.Files = slices.Concat(s.Files, below.Files)
 	slices.SortStableFunc(s.Files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	s.Files = slices.CompactFunc(s.Files, func(a, b File) bool { return a.Path == b.Path })
 	s.IsCut = s.IsCut || below.IsCut
 	s.PxarExcludes = slices.Concat(s.PxarExcludes, below.PxarExcludes)
-	links := parse.Symlinks{}
-	maps.Copy(links, s.Links)
-	maps.Copy(links, below.Links)
-	s.Links = links
+	s.Links, s.Directories = joined(s.Links, below.Links), joined(s.Directories, below.Directories)
+	s.LinkTimes = joined(s.LinkTimes, below.LinkTimes)
+	s.EntryTimes = slices.Concat(s.EntryTimes, below.EntryTimes)
 	if below.IsComplete {
+		s.SearchedMounts = append(slices.Clip(s.SearchedMounts), mount)
 		further := slices.DeleteFunc(slices.Clone(below.Unsearched), func(stop string) bool { return !isWithin(stop, mount) })
 		s.Unsearched = slices.DeleteFunc(slices.Concat(s.Unsearched, further), func(stop string) bool { return stop == mount })
 		slices.Sort(s.Unsearched)
@@ -96,83 +68,100 @@ func (s Search) With(mount string, below Search) Search {
 	return s
 }
 
-func isWithin(file, dir string) bool {
-	return strings.HasPrefix(file+"/", strings.TrimSuffix(dir, "/")+"/")
+func joined[M ~map[string]V, V string | Directory | time.Time](first, second M) M {
+	all := M{}
+	maps.Copy(all, first)
+	maps.Copy(all, second)
+	return all
 }
 
-// startOf returns the starting point of the search that leads to a path.
-func startOf(file string) string {
-	for _, start := range []string{allowlist.DockerVolumes, allowlist.SnapVolumes} {
-		if isWithin(file, start) {
-			return start
-		}
-	}
-	return "/"
+// A Request says where a search has started, and to which directories it was steered. The zero value is for the root.
+type Request struct {
+	MountPoint  string
+	Directories []string
 }
 
-// The patterns of the search, in Go's syntax.
-var (
-	places     = pathPattern(allowlist.ComposePlaces)
-	skipped    = pathPattern(allowlist.ComposeSkipped)
-	deepPlaces = pathPattern(allowlist.ComposeDeepPlaces)
-	yamlFiles  = pathPattern(allowlist.YAMLFiles)
-	inputFiles = pathPattern(allowlist.ComposeInputs)
-)
-
-func pathPattern(basic string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(` + strings.NewReplacer(`\(`, `(`, `\)`, `)`, `\|`, `|`).Replace(basic) + `)$`)
-	})
-}
-
-// IsSearched reports whether the search lists a file at this path, unless a mount or symlink is in its way.
-func IsSearched(file string) bool {
-	const usualDepth, mostDepth = 6, 9
-	isPlain := path.Clean(file) == file && !strings.ContainsFunc(file, unicode.IsControl)
-	if !isPlain || !inputFiles().MatchString(file) || !places().MatchString(file) {
-		return false
-	}
-	start, depth := startOf(file), 1
-	for dir := path.Dir(file); dir != start; dir = path.Dir(dir) {
-		depth++
-		if skipped().MatchString(dir) || strings.Count(dir, "/") >= usualDepth && !deepPlaces().MatchString(dir) {
-			return false
-		}
-	}
-	return depth <= mostDepth
-}
-
-var localTypes = []string{"ext4", "xfs", "btrfs", "zfs"}
-
-// ParseSearch reads the output of lxc-compose-files and its variants, from GNU's programs or BusyBox.
-func ParseSearch(exit int, stdout, stderr []byte) Search {
+// Parse reads the output of lxc-compose-files and its variants, from GNU's programs or BusyBox.
+func (r Request) Parse(exit int, stdout, stderr []byte) Search {
 	out := splitOutput(string(stdout))
 	complaints := complaintsIn(string(stderr), out.stops)
-	if isCut := exit < 0 || exit > 1; isCut || out.mounts["/"] == "" { // its tokens may end anywhere
-		return Search{IsCut: isCut}
+	if isCut := exit < 0 || exit > 1; isCut { // its tokens may end anywhere
+		return Search{IsCut: true}
 	}
-	s := Search{IsComplete: !complaints.ofSearch, IsDenied: complaints.isDenied, Unsearched: slices.Collect(maps.Keys(out.stops))}
-	s.Links, s.Devices, s.PxarExcludes = out.links, out.takeDevices(), out.excludes
+	if out.mounts["/"] == "" {
+		return Search{LacksGNU: complaints.lacksGNU}
+	}
+	start := cmp.Or(r.MountPoint, "/")
+	s := Search{
+		IsComplete: !complaints.ofSearch, IsDenied: complaints.isDenied, Unsearched: out.stopsBelow(start), Mounts: out.mounts,
+		Directories: out.directories, EntryTimes: out.entries, Links: out.links, Devices: out.takeDevices(), PxarExcludes: out.excludes,
+	}
+	s.LinkTimes = map[string]time.Time{}
+	for link := range out.links {
+		s.LinkTimes[link] = out.stops[link].modified
+	}
+	if len(out.directories) > 0 { // an older recording has none
+		s.Steered = map[string]bool{}
+		for _, directory := range r.Directories {
+			s.Steered[directory] = true
+		}
+	}
 	if out.system != nil {
 		s.SystemChangedAt = slices.MinFunc(out.system, time.Time.Compare)
 	}
-	entered := out.enteredDirectories()
-	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {
-		if isBound := entered[mount] && out.mounts[mount] == out.mounts["/"]; isBound || mount == startOf(mount) {
-			continue
-		}
-		s.Unsearched = append(s.Unsearched, mount)
-		if slices.Contains(localTypes, out.mounts[mount]) && out.mounts[path.Dir(mount)] != "autofs" {
-			s.LocalMounts = append(s.LocalMounts, mount)
-		}
-	}
-	slices.Sort(s.Unsearched)
+	maps.Copy(out.unopened, complaints.unopened)
+	hasFailed := complaints.ofFilter && !out.blameLargeFiles()
 	// BusyBox's find starts no further program after one has failed, so there may be no complaint.
-	if complaints.ofFilter || len(out.words)+len(out.tokens) == 0 {
+	if hasFailed || len(out.words)+len(out.tokens) == 0 {
 		s.LacksFilter, out.tokens, out.words, out.claims, out.references = len(out.keywords) > 0, nil, nil, nil, nil
 	}
-	s.Files = out.readFiles(complaints.unopened)
+	s.Files = out.readFiles()
 	return s
+}
+
+// The sizes up to which a file is opened, and given to all filters.
+const (
+	largestScanned  = 1 << 20
+	largestFiltered = 256 << 10
+)
+
+// blameLargeFiles takes the failure of a filter on a host for the work of a large file, if there is one. There,
+// grep reads a whole directory at a time, and so may have printed only a part of each file beside that.
+func (out printed) blameLargeFiles() bool {
+	if out.beside == "" {
+		return false
+	}
+	hasLargeFile := map[string]bool{}
+	for name, s := range out.files {
+		if s.size > largestFiltered {
+			hasLargeFile[path.Dir(name)] = true
+		}
+	}
+	for name := range out.files {
+		out.unopened[name] = out.unopened[name] || hasLargeFile[path.Dir(name)]
+	}
+	return len(hasLargeFile) > 0
+}
+
+// stopsBelow returns the paths at which a search has stopped, sorted. find does not stop at a bind mount of the
+// filesystem on which it is.
+func (out printed) stopsBelow(start string) []string {
+	stops := slices.Collect(maps.Keys(out.stops))
+	entered := out.enteredDirectories()
+	for mount, filesystem := range out.mounts {
+		_, isSteered := out.directories[mount]
+		isBound := entered[mount] && filesystem == out.mounts[start]
+		if !isSteered && !isBound && mount != start && mount != startOf(mount) {
+			stops = append(stops, mount)
+		}
+	}
+	for name, directory := range out.directories {
+		if parent, hasParent := out.directories[path.Dir(name)]; hasParent && parent.device != directory.device && name != startOf(name) {
+			stops = append(stops, name)
+		}
+	}
+	slices.Sort(stops)
+	return stops
 }
 
 // takeDevices removes the matches in volumes' options from the keywords, which are printed alike.
@@ -193,8 +182,7 @@ func (out printed) takeDevices() map[string]string {
 	return devices
 }
 
-// enteredDirectories returns those in which the search has found a file. They can include a mount point, since find
-// does not stop at a bind mount of the filesystem on which it is.
+// enteredDirectories returns those in which the search has found a file.
 func (out printed) enteredDirectories() map[string]bool {
 	entered := map[string]bool{}
 	for file := range out.files {
@@ -207,19 +195,20 @@ func (out printed) enteredDirectories() map[string]bool {
 }
 
 // readFiles gives a symlink the contents of its target only if the search has also come to that by its own path.
-func (out printed) readFiles(unopened map[string]bool) (files []File) {
+func (out printed) readFiles() (files []File) {
 	reader, byIdentity := tokenReader{portsLeft: mostPorts}, map[string]File{}
 	for _, name := range slices.Sorted(maps.Keys(out.files)) {
-		file := File{Path: name, ModifiedAt: out.files[name].modified, ChangedAt: out.files[name].changed, IsEnv: !yamlFiles().MatchString(name)}
+		found := out.files[name]
+		file := File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, IsEnv: !yamlFiles().MatchString(name)}
 		switch {
-		case unopened[name]:
+		case out.unopened[name], found.size > largestScanned:
 		case !file.IsEnv:
 			out.readYAML(&file, &reader)
 		case out.words != nil:
 			file.IsScanned = true
 			file.readEnv(out.claims[name])
 		}
-		files, byIdentity[out.files[name].identity] = append(files, file), file
+		files, byIdentity[found.identity] = append(files, file), file
 	}
 	for name, target := range out.targets {
 		link := byIdentity[target.identity]
@@ -227,7 +216,7 @@ func (out printed) readFiles(unopened map[string]bool) (files []File) {
 			link = File{IsEnv: isEnv}
 		}
 		link.Path, link.ModifiedAt, link.IsLink, link.Target = name, target.modified, true, link.Path
-		link.ChangedAt = target.changed
+		link.ChangedAt, link.Version = target.changed, target.version
 		if own := out.stops[name].modified; own.After(link.ModifiedAt) && link.IsDated() { // it may lead elsewhere since
 			link.ModifiedAt = own
 		}
@@ -250,6 +239,7 @@ func (out printed) readYAML(file *File, reader *tokenReader) {
 	}
 	found := keywordsIn(out.keywords[name])
 	file.HasServices, file.NamesProfiles, file.DefinesLAN = found.hasServices || file.IsCompose.Value, found.hasProfiles, found.definesLAN
+	file.HasVariables = found.hasVariables
 	if file.IsCompose.Value {
 		found = found.outsideTexts(file.Project, out.claims[name] != nil)
 	}

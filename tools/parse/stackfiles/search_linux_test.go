@@ -65,7 +65,7 @@ func send(t *testing.T, id string, values ...string) Search {
 	if strings.Contains(stdout.String()+stderr.String(), "planted") {
 		t.Errorf("%s prints a secret: %q %q", id, &stdout, &stderr)
 	}
-	return ParseSearch(cmd.ProcessState.ExitCode(), stdout.Bytes(), stderr.Bytes())
+	return Request{}.Parse(cmd.ProcessState.ExitCode(), stdout.Bytes(), stderr.Bytes())
 }
 
 func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
@@ -113,7 +113,7 @@ func TestSearchOfAMachine(t *testing.T) {
 		checkSearch(t, id, send(t, id, values...), true)
 	}
 	testbed.SetUp(t, `mkdir /run/b; mv /opt/b/nowhere.env /opt/b/loop.env /run/b`) // Send accepts no complaint
-	if s := ParseSearch(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil); len(s.Files) <= len(searchedFiles) {
+	if s := (Request{}).Parse(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil); len(s.Files) <= len(searchedFiles) {
 		t.Errorf("through the gate: %+v", s)
 	}
 	testbed.SetUp(t, `mv /run/b/* /opt/b`)

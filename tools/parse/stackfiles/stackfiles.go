@@ -32,6 +32,7 @@ type File struct {
 	ModifiedAt time.Time
 	// ChangedAt is when its inode last changed. It is zero in an older recording.
 	ChangedAt time.Time
+	Version   Version
 	IsLink    bool
 	// Target is the file that a symlink leads to, if the search has found it.
 	Target string
@@ -48,8 +49,12 @@ type File struct {
 	// NeedsVariables is set if it uses one without a default, other than those of every shell.
 	NeedsVariables bool
 	// These go by keywords, and so hold also for a file that is not understood. DefinesLAN is for macvlan and ipvlan.
-	HasServices, NamesProfiles, DefinesLAN bool
+	HasServices, HasVariables, NamesProfiles, DefinesLAN bool
 }
+
+// A Version has a file's inode, size and exact modification time. Any edit or replacement changes it, but no new owner
+// or mode does, nor a move. It is "" in an older recording.
+type Version string
 
 // IsDated is false for the time that some package managers give to all their files.
 func (f File) IsDated() bool { return f.ModifiedAt.Unix() > 1 }
