@@ -64,6 +64,11 @@ const demoProbes = `
 lookup * 192.168.1.31
 `
 
+// demoStoppedGuest has nesting and was never read, so no address would be free unless it were declared.
+var demoStoppedGuest = profiles.DeclaredGuest{
+	VMID: 115, Name: "minecraft", Devices: []string{"bc:24:11:5e:00:73"}, At: time.Date(2026, time.November, 29, 18, 0, 0, 0, time.UTC),
+}
+
 // builtInBackend queries an embedded cluster. Its audit log is in memory.
 func (a *app) builtInBackend(name string) *session.Backend {
 	cluster, folder := fixtures.HomelabOnline, demoName
@@ -74,8 +79,9 @@ func (a *app) builtInBackend(name string) *session.Backend {
 	sc.Probes = demoProbes
 	b := replay.Backend(sc, &profiles.Profile{
 		Name: name, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
-		DHCPRanges:     []profiles.DHCPRange{{Pool: profiles.AddressRange{First: netip.MustParseAddr("192.168.1.100"), Last: netip.MustParseAddr("192.168.1.199")}}},
-		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
+		DHCPRanges:       []profiles.DHCPRange{{Pool: profiles.AddressRange{First: netip.MustParseAddr("192.168.1.100"), Last: netip.MustParseAddr("192.168.1.199")}}},
+		NoOtherAddresses: []profiles.DeclaredGuest{demoStoppedGuest},
+		ConnectTimeout:   demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
 	}, transport.MemoryAudit(), nil)
 	a.onExit(func() { _ = b.Connections.Close() })
 	b.Source, b.History = "demo", a.historyPath(folder)

@@ -199,9 +199,9 @@ func MayNest(c parse.GuestSettings) bool {
 	return parse.IsOn(c.RawLXC.Lines, "lxc.apparmor.allow_nesting") || c.RawLXC.AppArmorProfile == "unconfined" || parse.IsOn(c.Features, "nesting")
 }
 
-// MayRunDocker reports whether it was made ready for Docker: it needs nesting, which every
-// new one has, and an unprivileged one keyctl.
-func MayRunDocker(c parse.GuestSettings) bool {
+// IsPreparedForDocker reports whether an LXC guest has the settings that guides give for Docker: nesting, and
+// keyctl unless it is privileged. Docker also runs without keyctl, so false does not rule it out.
+func IsPreparedForDocker(c parse.GuestSettings) bool {
 	return MayNest(c) && (!c.Unprivileged || parse.IsOn(c.Features, "keyctl"))
 }
 

@@ -200,8 +200,8 @@ func TestPageHasTheDoubtsOfIP(t *testing.T) {
 	for _, ranges := range []string{"10.77.0.100-199", ""} {
 		c := compare(t, scenarios.Variant(t, "usual-homelab", map[string]string{"dhcp_ranges": ranges}), "10.77.0.0/24")
 		first := harness.MustCall[*addresses.FreeList](t, c.env, "find_free_address", `{}`).Items[0]
-		if len(first.Missing) < 2 {
-			t.Fatalf("the two stopped guests raise no doubt: %+v", first)
+		if !strings.Contains(first.Reason, "win11") {
+			t.Fatalf("the stopped VM raises no doubt: %+v", first)
 		}
 		wantAll(t, told(c.section("addresses")), first.Address+" shows no sign of use")
 		if got, want := told(between(c.page, `doubts">`, "</ul>")), strings.Join(model.Prefixed("Not checked: ", first.Missing), " "); got != want {

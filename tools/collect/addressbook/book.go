@@ -48,7 +48,6 @@ type Book struct {
 	guestLinks   []model.Uplink         // the bridges and VLANs on which guests have static addresses
 	guestsOnLink map[model.Uplink]int   // how many devices each of those has
 	closedInIPv4 []*networks.DynamicNIC // like closed, but only their IPv4 addresses are unknown
-	dockerOff    []*inventory.Place     // LXC guests that do not run, and may have Docker
 	directory    guestaddresses.Directory
 	recalled     map[netip.Addr][]model.Holder // from the directory
 	lastUses     map[netip.Addr]guestaddresses.Use

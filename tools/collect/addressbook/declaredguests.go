@@ -27,9 +27,30 @@ type StoppedGuest struct {
 
 // Undeclared returns the stopped guests that could have one of some addresses, by VMID.
 func (b *Book) Undeclared(addresses ...netip.Addr) []StoppedGuest {
+	return b.undeclaredIn(show.Each(addresses, b.view))
+}
+
+// UndeclaredAnywhere is [Book.Undeclared] for an address whose network is unknown, which a guest on any bridge could have.
+func (b *Book) UndeclaredAnywhere() []StoppedGuest {
+	b.recall() // for the addresses that are known
+	views := []model.AddressView{{Address: netip.IPv4Unspecified()}}
+	if slices.ContainsFunc(b.s.Profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Addr().Is6() }) {
+		views = append(views, model.AddressView{Address: netip.IPv6Unspecified()})
+	}
+	return b.undeclaredIn(views)
+}
+
+// PermittedSubnets returns the first address of each permitted network, and of each known subnet in one.
+func (b *Book) PermittedSubnets() []netip.Addr {
+	permitted := b.s.Profile.PermittedNetworks
+	subnets := show.Only(b.Networks, func(n netip.Prefix) bool { return slices.ContainsFunc(permitted, n.Overlaps) })
+	return show.Each(slices.Concat(permitted, subnets), netip.Prefix.Addr)
+}
+
+func (b *Book) undeclaredIn(views []model.AddressView) []StoppedGuest {
 	var places []*inventory.Place
-	for _, a := range addresses {
-		guests, _ := b.unchecked(b.view(a))
+	for _, v := range views {
+		guests, _ := b.unchecked(v)
 		places = append(places, guests...)
 	}
 	places = show.Only(b.places, func(p *inventory.Place) bool {
@@ -49,6 +70,11 @@ func (b *Book) awaitsTasks(p *inventory.Place) bool {
 	return slices.ContainsFunc(b.Declared.NoOtherAddresses, func(g profiles.DeclaredGuest) bool {
 		return mismatch(g, p) == "" && b.replacement(p, g) == tasksUnread
 	})
+}
+
+// CanCheckDeclarations is false if a stopped guest's entry would not apply, because a task log is unreadable.
+func (b *Book) CanCheckDeclarations() bool {
+	return !slices.ContainsFunc(b.places, func(p *inventory.Place) bool { return isDeclarable(p) && !b.tasksOf(p).areRead })
 }
 
 // HasUncheckedGuests reports whether a guest could have an address, although nothing shows it.
@@ -117,13 +143,13 @@ func mismatch(g profiles.DeclaredGuest, p *inventory.Place) string {
 }
 
 // declarationOf reports whether the profile rules out further addresses of a guest. If an entry has its
-// VMID or name but does not apply, notice says why.
-func (b *Book) declarationOf(p *inventory.Place) (applies bool, notice string) {
+// VMID or name but does not apply, objection says why.
+func (b *Book) declarationOf(p *inventory.Place) (applies bool, objection string) {
 	if !isDeclarable(p) {
 		return false, ""
 	}
 	for _, g := range b.Declared.NoOtherAddresses {
-		if g.VMID != p.VMID && (notice != "" || !strings.EqualFold(g.Name, entryName(p))) {
+		if g.VMID != p.VMID && (objection != "" || !strings.EqualFold(g.Name, entryName(p))) {
 			continue
 		}
 		why := mismatch(g, p)
@@ -133,9 +159,9 @@ func (b *Book) declarationOf(p *inventory.Place) (applies bool, notice string) {
 		if why == "" {
 			return true, ""
 		}
-		notice = "no_other_addresses does not apply to " + p.Who() + ": " + why
+		objection = why
 	}
-	return false, notice
+	return false, objection
 }
 
 // unchecked returns the guests that could have an address, although nothing shows it.
@@ -155,11 +181,15 @@ func (b *Book) ruledOut(v model.AddressView) []*inventory.Place {
 	return guests
 }
 
-// notices say why the declarations for some guests do not apply.
+// notices say why the declarations for some guests do not apply, once for each cause.
 func (b *Book) notices(guests []*inventory.Place) (all []string) {
-	for _, p := range guests {
-		if _, notice := b.declarationOf(p); notice != "" {
-			all = append(all, notice)
+	objectionTo := func(p *inventory.Place) string {
+		_, objection := b.declarationOf(p)
+		return objection
+	}
+	for objection, alike := range show.Groups(guests, objectionTo) {
+		if objection != "" {
+			all = append(all, "no_other_addresses does not apply to "+labelsOf(alike)+": "+show.If(len(alike) > 1, "for each, ")+objection)
 		}
 	}
 	return all

@@ -39,7 +39,7 @@ func (b *Book) guestVantages() []*vantage {
 	b.findVantages.Do(func() {
 		b.vantages = slices.Concat(concurrent.Each(b.nodes, b.vantagesOn)...)
 		rank := func(v *vantage) int { // a guest does not hear the macvlan containers in it
-			return 2*model.BoolInt(v.fault != "") + model.BoolInt(model.MayRunDocker(v.guest.Config.Current))
+			return 2*model.BoolInt(v.fault != "") + model.BoolInt(model.IsPreparedForDocker(v.guest.Config.Current))
 		}
 		slices.SortStableFunc(b.vantages, func(x, y *vantage) int { return rank(x) - rank(y) })
 	})

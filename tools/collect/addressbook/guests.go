@@ -3,7 +3,6 @@ package addressbook
 import (
 	"cmp"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -173,9 +172,6 @@ func (b *Book) undetermined(p *inventory.Place) {
 			b.closed = append(b.closed, &networks.DynamicNIC{Place: p, Nic: parse.GuestNIC{Key: d.Key}, Anywhere: true})
 		}
 	}
-	if p.Type == "lxc" && (model.MayRunDocker(cfg) || model.MayNest(cfg) && isNamedForContainers(p) || b.directory.HadRuntime(p)) {
-		b.dockerOff = append(b.dockerOff, p)
-	}
 }
 
 // undeterminedAtStart names the devices that pending changes leave to a stopped guest.
@@ -207,10 +203,14 @@ func settingOf(p *inventory.Place, cfg parse.GuestSettings, n parse.GuestNIC) pa
 			!slices.ContainsFunc(cfg.CICustom, func(o parse.Option) bool { return o.Key == "network" })
 		return show.Either(isWritten, parse.Numbered(cfg.CloudInit, n), parse.GuestNIC{})
 	}
-	// Proxmox writes no files into an unmanaged container. NixOS, and a program in place of init, need not read them.
-	mayIgnoreFiles := cfg.OSType == "unmanaged" || cfg.OSType == "nixos" ||
+	return show.Either(mayIgnoreNetworkFiles(cfg) && !n.HostManaged, parse.GuestNIC{}, n)
+}
+
+// mayIgnoreNetworkFiles is true for an unmanaged container, into which Proxmox writes no files. NixOS, and a program
+// in place of init, need not read them.
+func mayIgnoreNetworkFiles(cfg parse.GuestSettings) bool {
+	return cfg.OSType == "unmanaged" || cfg.OSType == "nixos" ||
 		slices.Contains(cfg.SetKeys, "entrypoint") || slices.Contains(cfg.SetKeys, "lxc.init.cmd")
-	return show.Either(mayIgnoreFiles && !n.HostManaged, parse.GuestNIC{}, n)
 }
 
 func isSetInside(set parse.GuestNIC) bool {
@@ -220,12 +220,4 @@ func isSetInside(set parse.GuestNIC) bool {
 // lacksIPv4 has no twin, because most guests have no setting for IPv6 and do not use it.
 func lacksIPv4(set parse.GuestNIC) bool {
 	return set.IPv4Mode == "" || set.IPv4Address.Addr().IsUnspecified()
-}
-
-var containerWord = regexp.MustCompile(`(?i)docker|podman|portainer|dockge|komodo|compose`)
-
-// isNamedForContainers finds the guests in which Docker runs without keyctl. Nesting alone says nothing, because
-// every new LXC guest has it.
-func isNamedForContainers(p *inventory.Place) bool {
-	return containerWord.MatchString(p.Name) || slices.ContainsFunc(p.Config.Current.Tags, containerWord.MatchString)
 }

@@ -224,6 +224,12 @@ func (d Directory) HadRuntime(p *inventory.Place) bool {
 	return r[Containers].HasRuntime || r[Containers].Entries != nil || !r[Networks].At.IsZero()
 }
 
+// ContainersReadAt returns when a guest was last searched for containers, by the clock of its node.
+func (d Directory) ContainersReadAt(p *inventory.Place) (unixTime int64, wasRead bool) {
+	r, wasRead := d.recordOf(p)[Containers]
+	return r.NodeTime, wasRead
+}
+
 // ReadInLastRun reports whether a source was read with this network device connected, and the task log
 // shows that the guest has not been started or replaced since. nic may be empty.
 func (d Directory) ReadInLastRun(p *inventory.Place, source Source, nic parse.GuestNIC) bool {

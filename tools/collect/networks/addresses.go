@@ -2,7 +2,6 @@ package networks
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -104,37 +103,6 @@ func guestPrefixes(inv *inventory.Inventory) (all []netip.Prefix) {
 	}
 	show.Sort(all, func(a, b netip.Prefix) int { return b.Bits() - a.Bits() })
 	return all
-}
-
-// StoppedText names guests that do not run, or not yet, with their devices, a line a
-// guest; many are named by their numbers alone.
-func StoppedText(nics []*DynamicNIC) []string {
-	const most = 12
-	keys, ids := map[string][]string{}, []string{}
-	for _, d := range nics {
-		state := " is stopped"
-		switch {
-		case d.Place.Status == model.Unknown:
-			state = " is in an unknown state"
-		case d.Place.Asleep():
-			state = " is suspended"
-		case d.Place.Status == model.Running:
-			state = show.Either(d.Nic.LinkDown, " has its link down", " has just started")
-		}
-		who := d.Place.Who() + state
-		keys[who], ids = append(keys[who], d.Nic.Key), append(ids, fmt.Sprint(d.Place.VMID))
-	}
-	if len(keys) > most {
-		var out []string
-		ids = slices.Compact(ids)
-		for some := range slices.Chunk(ids, 2*most) {
-			out = append(out, fmt.Sprintf("%d of %d guests whose addresses are unknown: %s", len(some), len(ids), strings.Join(some, ", ")))
-		}
-		return out
-	}
-	return show.Each(slices.Sorted(maps.Keys(keys)), func(who string) string {
-		return fmt.Sprintf("%s; addresses configured inside it are unknown (%s)", who, strings.Join(keys[who], ", "))
-	})
 }
 
 // ParseSegment reads a bridge, or a VLAN of one as Linux names it: vmbr0.20. "" is

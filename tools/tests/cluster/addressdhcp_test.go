@@ -179,15 +179,6 @@ func TestARangeIsSearchedAsPeopleWriteIt(t *testing.T) {
 	}
 }
 
-func TestAStoppedGuestThatIsNamedForDockerNeedsNoKeyctl(t *testing.T) {
-	l := newAddressLab(t)
-	l.guests[104] = &addressGuest{kind: "lxc", name: "wiki", status: "stopped",
-		config: "features: nesting=1\nunprivileged: 1\nnet0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:04,ip=10.0.0.20/24"}
-	l.ip("10.0.0.99", "is free")
-	l.guests[104].config += "\ntags: docker"
-	l.ip("10.0.0.99", "One stopped container could have it")
-}
-
 func TestDNSRecordsThatFailToBeReadPreventFree(t *testing.T) {
 	l := newAddressLab(t)
 	l.guests[101].services = "dnsmasq.service dnsmasq boot *:53/udp\n"

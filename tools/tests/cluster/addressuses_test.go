@@ -184,6 +184,7 @@ func TestDockerThatWasSeenWithoutKeyctlCastsDoubt(t *testing.T) {
 	}
 	l.guests[101].services = "docker.service dockerd boot\n"
 	l.entries["pve1/lxc-services.out"] = "/proc/1101/cgroup:0::/lxc/101/ns/init.scope\n/proc/1101/status:NSpid:\t1101\t1\n" +
+		"/proc/1102/cgroup:0::/lxc/102/ns/init.scope\n/proc/1102/status:NSpid:\t1102\t1\n" +
 		"/proc/9/comm:dockerd\n/proc/9/cgroup:0::/lxc/101/ns/system.slice/docker.service\n"
 	l.entries["pve1/lxc-docker-ps+101.out"] = ""
 	l.observe()
