@@ -14,6 +14,7 @@ var setupCommands = []*commandRecord{{
 		"NODE is an SSH destination: host, user@host or user@host:port. On a node itself, use localhost. " +
 		"Without NODE, it offers the hosts in your ssh_config.\n\n" +
 		"In a terminal, it then offers to read VMs over their own SSH, shows how many guests, stacks and containers it found, and asks for an unknown DHCP range, which --dhcp-range also adds to an existing profile. " +
+		"It asks which stopped guests have no unknown address, which --no-other-addresses declares without a question. " +
 		"It asks whether it may read logs and probe your sites, and last whether you want alerts, a page or an assistant. " +
 		"With --assistant, it asks only about VMs, logs and probes, starts nothing, and prints how to connect an MCP client. " +
 		"With --vm, --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's VMs, logs and probes. " +

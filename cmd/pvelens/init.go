@@ -36,6 +36,8 @@ type initOptions struct {
 	monitor    monitorOptions
 
 	trustCluster bool
+	// stoppedGuests are the values of --no-other-addresses.
+	stoppedGuests []string
 }
 
 func (a *app) initCommand(c *cobra.Command) {
@@ -57,6 +59,7 @@ func (a *app) initCommand(c *cobra.Command) {
 	addLevelFlag(c, "permit only the commands of an access `LEVEL`", func(level allowlist.Reach) { o.first.Allow = string(level) })
 	flags.BoolVar(&o.first.AllowLocalCommands, localCommandsFlag, false, "let ssh_config start programs, as with ProxyCommand or Match exec")
 	flags.StringArrayVar(&o.dhcpRanges, dhcpRangeFlag, nil, "the DHCP `RANGE` of a network, such as 10.0.0.100-199, or NETWORK=none")
+	flags.StringArrayVar(&o.stoppedGuests, noOtherAddressesFlag, nil, "declare that stopped `GUESTS` have no unknown address: VMIDs, names or all")
 	flags.BoolVar(&o.trustCluster, trustClusterFlag, false, "trust the host keys that a verified node has for the other members")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
 	flags.BoolVar(&o.importMCP, "import", false, "import the profiles of proxmox-mcp")
@@ -86,6 +89,9 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	hasSSHOptions := slices.ContainsFunc([]string{"user", "port", "identity-file", "ssh-config", "become", localCommandsFlag}, c.Flags().Changed)
 	if err := a.checkLevel(c, o, path); err != nil {
 		return err
+	}
+	if o.stoppedGuests != nil {
+		return a.declareStoppedGuests(c, o)
 	}
 	monitor, err := a.newMonitorSetup(c, o, path)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
 )
@@ -39,17 +40,24 @@ func TestQuietPrintsOnlyProvenAddresses(t *testing.T) {
 	}
 }
 
-func TestAnAddressTakesFourLinesAndNamesTheFile(t *testing.T) {
+// withTwoStoppedGuests is the usual homelab without the task that shows that CT 109 (plex) never ran.
+func withTwoStoppedGuests(t *testing.T, dhcpRanges string) fixtures.Scenario {
+	const tasks = "/var/log/pve/tasks/index:UPID:pve:000003A4:00012486:6B3B655B:aptupdate::root@pam: 6B3B655C OK\n"
+	return scenarios.Variant(t, "usual-homelab", map[string]string{"dhcp_ranges": dhcpRanges, "pve/node-tasks.out": tasks})
+}
+
+func TestAnAddressTakesSixLinesAndNamesTheFile(t *testing.T) {
 	t.Parallel()
 	cli := newScenarioCLI(t, "usual-homelab")
 	var out bytes.Buffer
 	a := cli.app(&out)
 	defer a.shutdown()
 	a.backends["test"].Source = ""
-	if err := command(t, a, "ip", "10.77.0.4"); err != nil || strings.Count(out.String(), "\n") != 4 {
+	if err := command(t, a, "ip", "10.77.0.4"); err != nil || strings.Count(out.String(), "\n") != 6 {
 		t.Errorf("%v:\n%s", err, &out)
 	}
-	assertContainsAll(t, out.String(), "win11 and plex", filepath.Join(cli.home, "profiles.toml"), "\nno_other_addresses = [\"109 plex ")
+	assertContainsAll(t, out.String(), "could have it: win11.", "\npvelens init --no-other-addresses 120\n",
+		filepath.Join(cli.home, "profiles.toml"), "\nno_other_addresses = [\"120 win11 ")
 }
 
 // In this homelab, the search alternates between the neighbours of two static addresses.
@@ -89,7 +97,7 @@ func TestSeveralAddressesAreInOrder(t *testing.T) {
 
 func TestInitAsksAboutStoppedGuestsUntilTheyAreDeclared(t *testing.T) {
 	c := newComputer(t, "[profiles.home]\nnodes = ['pve']\npermitted_networks = ['10.77.0.0/24']\n", true)
-	c.connectTo(scenarios.Variant(t, "usual-homelab", map[string]string{"dhcp_ranges": ""}))
+	c.connectTo(withTwoStoppedGuests(t, ""))
 	before := c.get("profiles.toml")
 	screen := oneLine(c.converse("init", noRange, "", ctrlD))
 	assertContainsAll(t, screen, "these leases: 10.77.0.103, 10.77.0.104, 10.77.0.105", "CT 109 (plex) 10.77.0.20", "VM 120 (win11) none")
@@ -103,6 +111,55 @@ func TestInitAsksAboutStoppedGuestsUntilTheyAreDeclared(t *testing.T) {
 	assertContainsAll(t, c.get("profiles.toml"), `"120 win11 bc:24:11:5e:a1:20 `, `"109 plex bc:24:11:5e:a1:09 `)
 	if screen := c.converse("init", ctrlD); strings.Contains(screen, "no other address") {
 		t.Errorf("no doubt is left:\n%s", screen)
+	}
+}
+
+func TestThePrintedCommandDeclaresAllStoppedGuests(t *testing.T) {
+	const profile = "[profiles.home] # mine\nnodes = ['pve']\npermitted_networks = ['10.77.0.0/24']\n"
+	c := newComputer(t, profile, true)
+	c.connectTo(withTwoStoppedGuests(t, ""))
+	cli := newScenarioCLI(t, "usual-homelab")
+	cli.scenario = withTwoStoppedGuests(t, "10.77.0.100-199")
+	out, _ := cli.run("ip 10.77.0.4 --json")
+	printed := decodeJSON[struct {
+		Command string `json:"declaration_command"`
+	}](t, string(out)).Command
+	if printed != "pvelens init --no-other-addresses 109,120" {
+		t.Fatalf("ip prints %q", printed)
+	}
+	for _, refused := range [][]string{{""}, {"110"}, {"109,999"}, {"109", "120"}, {"all,109"}, {"all", "--offline"}, {"all", "--dhcp-range", "none"}} {
+		status, out := c.pipe("", append([]string{"init", "--no-other-addresses"}, refused...)...)
+		if status != exitUsage || c.get("profiles.toml") != profile {
+			t.Errorf("%q: status %d: %s\n%s", refused, status, out, c.get("profiles.toml"))
+		}
+	}
+	for _, want := range []string{"CT 109 (plex) 10.77.0.20 VM 120 (win11) none", "nothing to declare"} {
+		status, out := c.pipe("", strings.Fields(printed)[1:]...)
+		if assertContainsAll(t, oneLine(out), want); status != exitOK {
+			t.Errorf("status %d: %s", status, out)
+		}
+	}
+	saved := c.get("profiles.toml")
+	if assertContainsAll(t, saved, profile, `"109 plex bc:24:11:5e:a1:09 `, `"120 win11 bc:24:11:5e:a1:20 `); strings.Count(saved, " plex ") != 1 {
+		t.Errorf("a guest is declared twice:\n%s", saved)
+	}
+}
+
+func TestInitDeclaresAllStoppedGuestsWithoutATerminal(t *testing.T) {
+	c := newComputer(t, "[profiles.home]\nnodes = ['pve']\npermitted_networks = ['10.77.0.0/24']\n", true)
+	c.connectTo(withTwoStoppedGuests(t, ""))
+	if status, out := c.pipe("", "init", "--no-other-addresses", "all"); status != exitOK {
+		t.Fatalf("status %d: %s", status, out)
+	}
+	assertContainsAll(t, c.get("profiles.toml"), `"109 plex `, `"120 win11 `)
+}
+
+func TestInitSaysThatADeclarationNeedsTheTaskLog(t *testing.T) {
+	c := newComputer(t, "[profiles.home]\nnodes = ['pve']\npermitted_networks = ['10.77.0.0/24']\n", true)
+	c.connectTo(answering(withTwoStoppedGuests(t, ""), fixtures.Answer{Exit: 124}, "node-tasks"))
+	status, out := c.pipe("", "init", "--no-other-addresses", "all")
+	if assertContainsAll(t, oneLine(out), "Guests may remain in doubt"); status != exitIncomplete {
+		t.Errorf("status %d: %s", status, out)
 	}
 }
 

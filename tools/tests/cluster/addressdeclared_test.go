@@ -78,7 +78,7 @@ func TestADeclarationPassesToNoOtherGuest(t *testing.T) {
 		"another name":           {func(l *addressLab) { l.guests[201].name = "other" }, "another name"},
 		"a restore":              {func(l *addressLab) { l.task("qmrestore", 201) }, "restored"},
 		"a rollback":             {func(l *addressLab) { l.task("qmrollback", 201) }, "rolled back"},
-		"a new container, alike": {func(l *addressLab) { l.task("vzcreate", 104) }, "created"},
+		"a new container, alike": {func(l *addressLab) { l.task("vzcreate", 104); l.task("vzstart", 104) }, "created"},
 		"its name in a new VMID": {func(l *addressLab) { l.guests[105] = l.guests[104]; delete(l.guests, 104) }, "another VMID"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -159,12 +159,12 @@ func TestADeclarationIsOfferedBesideAnotherDoubt(t *testing.T) {
 	l.expect(harness.Tool("check_ip_availability"), `{"address":"10.0.0.99","detail":"detailed"}`, "If those guests have", `"319 old `)
 
 	l.guests[319].name = strings.Repeat("long-name.", 12) + "lan"
-	l.ip("10.0.0.99", "stopped guests, run `pvelens init`", "!no_other_addresses = ")
+	l.ip("10.0.0.99", "pvelens init --no-other-addresses 301,302,", "!no_other_addresses = ")
 }
 
 func TestAnOverlongDeclarationIsLeftToInit(t *testing.T) {
 	l := newAddressLab(t)
 	l.guests[201].name = strings.Repeat("long-name.", 12) + "lan"
 	l.stop(201)
-	l.ip("10.0.0.99", "shows no sign of use", "stopped guests, run `pvelens init`", "!no_other_addresses = ")
+	l.ip("10.0.0.99", "shows no sign of use", "pvelens init --no-other-addresses 201", "!no_other_addresses = ")
 }

@@ -1,9 +1,10 @@
 package addresses
 
 import (
-	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/profiles"
@@ -22,11 +23,14 @@ type AddressAdvice struct {
 	// DHCPNote says how to declare the network's DHCP range while that is unknown. ProfileExample is the line for it.
 	DHCPNote       string `json:"dhcp_note,omitempty"`
 	ProfileExample string `json:"profile_example,omitempty" verbatim:"true"`
-	// DeclarationNote is set if stopped guests are in doubt. It says where the line Declaration belongs.
+	// StoppedGuestsNote is set if stopped guests are in doubt, and says when to run DeclarationCommand.
 	// StoppedGuests gives the known addresses of each.
+	StoppedGuestsNote  string `json:"stopped_guests_note,omitempty"`
+	DeclarationCommand string `json:"declaration_command,omitempty" verbatim:"true"`
+	StoppedGuests      string `json:"stopped_guests,omitempty"`
+	// Declaration is the line that the command would write, and DeclarationNote says where it belongs.
 	DeclarationNote string `json:"declaration_note,omitempty"`
 	Declaration     string `json:"declaration,omitempty" verbatim:"true"`
-	StoppedGuests   string `json:"stopped_guests,omitempty"`
 
 	steps []step // for the short screen
 }
@@ -42,6 +46,10 @@ const (
 	// These keep a declaration from filling a model's answer, of which other doubts would take most.
 	mostConciseBytes      = 480
 	mostBytesBesideDoubts = 160
+	// mostBytesOnShortScreen is room for two or three entries. Nobody would edit more by hand.
+	mostBytesOnShortScreen = 140
+	// mostListedVMIDs keeps a command on about two lines.
+	mostListedVMIDs = 24
 )
 
 func looksUnused(c judge.AddressCheck) bool { return c.Verdict == model.Free || c.NoSignOfUse }
@@ -57,12 +65,12 @@ func adviceFor(s *session.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	if c.Doubt != "" && b.HasUncheckedGuests(address) {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
 			toolkit.ObserveCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
-		advice.offerDeclaration(s, b, b.Undeclared(address), true)
+		advice.offerDeclaration(s, b, address, true)
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
 		advice.Hint = "To be sure, look at your router's list of devices, or start an LXC guest in this network."
 		advice.steps = []step{{text: advice.Hint}} // a range would not settle it
 	} else if c.NoSignOfUse {
-		advice.offerDeclaration(s, b, b.Undeclared(address), false)
+		advice.offerDeclaration(s, b, address, false)
 	}
 	if c.NoSignOfUse && b.HasFailedRead() {
 		advice.addStep("If a read fails again, " + toolkit.Suggestion(s, "doctor") + " looks for the cause.")
@@ -71,14 +79,17 @@ func adviceFor(s *session.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	return advice
 }
 
-func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, address netip.Addr) {
-	command := func(value string) string {
-		line := "pvelens init --dhcp-range " + value
-		if s.Source != "" { // init changes neither the demo nor a recording
-			return line
-		}
-		return show.Join(" ", line, desktop.Current.Line(toolkit.ProfileFlags(s)...))
+// initCommand returns the command that changes the session's profile.
+func initCommand(s *session.Session, flags string) string {
+	line := "pvelens init " + flags
+	if s.Source != "" { // init changes neither the demo nor a recording
+		return line
 	}
+	return show.Join(" ", line, desktop.Current.Line(toolkit.ProfileFlags(s)...))
+}
+
+func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, address netip.Addr) {
+	command := func(value string) string { return initCommand(s, "--dhcp-range "+value) }
 	example, declare := b.ExampleRange(address), command("FIRST-LAST")
 	next := step{"Look up the DHCP range, such as " + example + ", and declare it:", []string{declare}}
 	a.DHCPNote = "DHCP may assign this address. Look up the range in your router or server, and declare it with `" + declare + "`."
@@ -97,33 +108,70 @@ func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, add
 	a.steps = append(a.steps, next)
 }
 
-// offerDeclaration prints the line that clears some stopped guests. An entry cannot be shortened, so one that is too
-// long to quote is left to init.
-func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book, guests []addressbook.StoppedGuest, isOnlyDoubt bool) {
-	entries := addressbook.Declare(b.Declared, guests)
-	switch {
-	case len(guests) == 0:
-		return
-	case slices.ContainsFunc(entries, func(entry string) bool { return len(entry) > show.MaxQuote }):
-		a.addStep("To clear the doubt about stopped guests, run `pvelens init`.")
-		return
-	case !toolkit.Uncut(s, 0) && len(strings.Join(entries, "")) > show.Either(isOnlyDoubt, mostConciseBytes, mostBytesBesideDoubts):
-		a.DeclarationNote = "detail=detailed has the line that clears stopped guests."
+// offerDeclaration gives the one command that clears all stopped guests, also those on the profile's other networks.
+func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book, address netip.Addr, isOnlyDoubt bool) {
+	here := b.Undeclared(address)
+	if len(here) == 0 {
 		return
 	}
+	guests := b.Undeclared(append(b.PermittedSubnets(), address)...)
 	condition := show.Either(len(guests) == 1, "A stopped guest is in doubt too. If that guest has", "Stopped guests are in doubt too. If those guests have")
 	if isOnlyDoubt {
 		condition = show.Either(len(guests) == 1, "If it has", "If they have")
-		a.StoppedGuests = strings.Join(show.Each(guests, knownAddresses), "; ") + "."
+		if elsewhere := len(guests) - len(here); elsewhere > 0 {
+			condition = "If " + show.Either(len(here) == 1, "it", "they") + " and " + show.Many(elsewhere, "stopped guest") + " on other networks have"
+		}
+		a.StoppedGuests = describeKnownAddresses(guests)
 	}
-	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
-	action := "add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
-	a.DeclarationNote = condition + " no address beyond those that pvelens knows, " + action
-	a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
+	a.StoppedGuestsNote = condition + " no address beyond those that pvelens knows, run:"
+	a.DeclarationCommand = initCommand(s, "--no-other-addresses "+selectionOf(guests))
+	a.steps = append(a.steps, step{a.StoppedGuestsNote, []string{a.DeclarationCommand}})
+	a.offerProfileLine(s, b, addressbook.Declare(b.Declared, guests), isOnlyDoubt)
 }
 
-func knownAddresses(g addressbook.StoppedGuest) string {
-	return g.Who + " has " + cmp.Or(show.Few(show.Texts(g.Known)), "no known address")
+// selectionOf prefers VMIDs to "all": the owner can take one out, and a command that is run again declares no new guest.
+func selectionOf(guests []addressbook.StoppedGuest) string {
+	vmids := show.Each(guests, func(g addressbook.StoppedGuest) string { return strconv.Itoa(g.Entry.VMID) })
+	isAmbiguous := len(slices.Compact(slices.Clone(vmids))) < len(vmids) // two clusters can have the same VMID
+	return show.Either(isAmbiguous || len(vmids) > mostListedVMIDs, "all", strings.Join(vmids, ","))
+}
+
+// offerProfileLine is for a profile that init cannot write. An entry cannot be shortened, so one that is too long to
+// quote leaves only the command.
+func (a *AddressAdvice) offerProfileLine(s *session.Session, b *addressbook.Book, entries []string, isOnlyDoubt bool) {
+	size := len(strings.Join(entries, ""))
+	switch {
+	case slices.ContainsFunc(entries, func(entry string) bool { return len(entry) > show.MaxQuote }):
+		return
+	case !toolkit.Uncut(s, 0) && size > show.Either(isOnlyDoubt, mostConciseBytes, mostBytesBesideDoubts):
+		a.DeclarationNote = "detail=detailed has the line that the command would write."
+		return
+	}
+	a.Declaration = `no_other_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+	a.DeclarationNote = "Or add this line " + b.ProfilePlace() + show.If(len(b.Declared.NoOtherAddresses) > 0, ", in place of the old one") + ":"
+	if isOnlyDoubt && size <= mostBytesOnShortScreen {
+		a.steps = append(a.steps, step{a.DeclarationNote, []string{a.Declaration}})
+	}
+}
+
+// describeKnownAddresses names the first few guests that have a known address, and those that have none.
+func describeKnownAddresses(guests []addressbook.StoppedGuest) string {
+	const mostDescribed = 6
+	var described, without []string
+	for _, g := range guests {
+		if len(g.Known) == 0 {
+			without = append(without, g.Who)
+		} else {
+			described = append(described, g.Who+" has "+show.Few(show.Texts(g.Known)))
+		}
+	}
+	if rest := len(described) - mostDescribed; rest > 0 {
+		described = append(described[:mostDescribed], fmt.Sprintf("the command lists the addresses of %d more", rest))
+	}
+	if len(without) > 0 {
+		described = append(described, show.Few(without)+show.Either(len(without) == 1, " has", " have")+" no known address")
+	}
+	return strings.Join(described, "; ") + "."
 }
 
 // addStep takes a step that has no line to copy.
@@ -135,8 +183,12 @@ func (a AddressAdvice) tables() (tables []show.Table) {
 	if a.Hint != "" {
 		tables = append(tables, show.Table{}.Noted(a.Hint))
 	}
-	if a.Declaration != "" {
-		tables = append(tables, show.Table{}.Noted(a.StoppedGuests).Noted(a.DeclarationNote).NotedCommand("", a.Declaration))
+	if a.DeclarationCommand != "" {
+		t := show.Table{}.Noted(a.StoppedGuests).Noted(a.StoppedGuestsNote).NotedCommand("", a.DeclarationCommand)
+		if a.Declaration != "" {
+			t = t.Noted(a.DeclarationNote).NotedCommand("", a.Declaration)
+		}
+		tables = append(tables, t)
 	}
 	if a.DHCPNote != "" {
 		tables = append(tables, show.Table{}.Noted(a.DHCPNote).NotedCommand("Example", a.ProfileExample))

@@ -64,7 +64,7 @@ func DiscoverReportable(ctx context.Context, backend *session.Backend) (Reportab
 		if main.Addr().Is4() && book.NeedsRange(main.Addr()) {
 			found.WithoutDHCPRange, found.Leases = main, book.Leases(main)
 		}
-		found.Undeclared = book.Undeclared(show.Each(networks, netip.Prefix.Addr)...)
+		found.Undeclared = book.Undeclared(book.PermittedSubnets()...)
 	}
 	answers := docker.Answers(docker.ReadContainers(s, places))
 	for _, a := range answers {
@@ -76,6 +76,21 @@ func DiscoverReportable(ctx context.Context, backend *session.Backend) (Reportab
 	isOn := func(p model.ContainerPlace) bool { return p.Status != model.PlaceGuestStopped }
 	found.NotSearched = containers.UnsearchedMachines(show.Only(model.Places(answers), isOn))
 	return found, nil
+}
+
+// FindStoppedGuests returns the stopped guests that keep an address from being free, in any network. isComplete is
+// false if a failed read may have hidden others, or keeps an entry from applying.
+func FindStoppedGuests(ctx context.Context, backend *session.Backend) (guests []addressbook.StoppedGuest, isComplete bool, err error) {
+	s, err := openForInit(ctx, backend)
+	if err != nil {
+		return nil, false, err
+	}
+	defer s.Close()
+	book, err := addressbook.Read(s, "")
+	if err != nil {
+		return nil, false, err
+	}
+	return book.UndeclaredAnywhere(), !book.HasFailedRead() && book.CanCheckDeclarations(), nil
 }
 
 func (r *Reportable) addUnreached(node string, err error) {
