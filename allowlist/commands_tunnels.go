@@ -16,7 +16,8 @@ var tunnelCommands = []Form{
 			"credentials, environment or Access settings",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
-			"timeout", "8", "env", "-i", GuestPath, "find",
+			"timeout", "8", "env", "-i", GuestPath, "prlimit", "--data=268435456",
+			"find",
 			"/proc", "/proc/{init}/root/", "/var/{logs}",
 			"-regextype", "posix-extended", "-not", "-regex", tunnelEntries, "-prune",
 
@@ -25,9 +26,10 @@ var tunnelCommands = []Form{
 			"-o", "-regex", tunnelSockets, "-lname", "socket:*", "-printf", `%p:%l\n`,
 			"-o", "-regex", tunnelTables,
 			"-exec", "grep", "-HasnoE", "-m5000", tunnelTablesPattern, "{}", "+",
-			"-o", "-regex", tunnelArgv, "-exec", "grep", "-HaszoP", tunnelArgvFilter, "{}", "+",
+			"-o", "-regex", tunnelArgv,
+			"-exec", "grep", "-HaszoP", "--devices=skip", tunnelArgvFilter, "{}", "+",
 			"-o", "-regex", tunnelFiles, "-type", "f", "-not", "-size", "+1024k",
-			"-exec", "grep", "-HaszoP", ingressFilter, "{}", "+",
+			"-exec", "grep", "-HaszoP", "--devices=skip", ingressFilter, "{}", "+",
 
 			"-o", "-path", "/var/lib",
 			"-exec", "timeout", "2", "journalctl",
@@ -46,9 +48,9 @@ var tunnelCommands = []Form{
 			"--include=config.v2.json", "--exclude-dir=mounts", tunnelImage, "{}", ";", "-prune",
 			"-o", "-regex", tunnelLogs, "-type", "f",
 			"-exec", "timeout", "-v", "3",
-			"grep", "-HasoP", "-m500", dockerRulesFilter, "{}", "+",
+			"grep", "-HasoP", "--devices=skip", "-m500", dockerRulesFilter, "{}", "+",
 			"-exec", "timeout", "-v", "2",
-			"grep", "-HasoP", "-m2000", dockerConnectionsFilter, "{}", "+",
+			"grep", "-HasoP", "--devices=skip", "-m2000", dockerConnectionsFilter, "{}", "+",
 		},
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 5,
@@ -61,7 +63,8 @@ var tunnelCommands = []Form{
 		Reveals: "Same as lxc-cloudflared-state",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
-			"timeout", "8", "env", "-i", GuestPath, "find",
+			"timeout", "8", "env", "-i", GuestPath, "prlimit", "--data=268435456",
+			"find",
 			"/proc", "/proc/{init}/root/", "/var/{logs}",
 			"-regextype", "posix-extended", "-not", "-regex", tunnelEntries, "-prune",
 
@@ -70,9 +73,10 @@ var tunnelCommands = []Form{
 			"-o", "-regex", tunnelSockets, "-lname", "socket:*", "-printf", `%p:%l\n`,
 			"-o", "-regex", tunnelTables,
 			"-exec", "grep", "-HasnoE", "-m5000", tunnelTablesPattern, "{}", "+",
-			"-o", "-regex", tunnelArgv, "-exec", "grep", "-HaszoP", tunnelArgvFilter, "{}", "+",
+			"-o", "-regex", tunnelArgv,
+			"-exec", "grep", "-HaszoP", "--devices=skip", tunnelArgvFilter, "{}", "+",
 			"-o", "-regex", tunnelFiles, "-type", "f", "-not", "-size", "+1024k",
-			"-exec", "grep", "-HaszoP", ingressFilter, "{}", "+",
+			"-exec", "grep", "-HaszoP", "--devices=skip", ingressFilter, "{}", "+",
 
 			"-o", "-path", "/var/lib",
 			"-exec", "timeout", "2", "journalctl",
@@ -91,9 +95,9 @@ var tunnelCommands = []Form{
 			"--include=config.v2.json", "--exclude-dir=mounts", tunnelImage, "{}", ";", "-prune",
 			"-o", "-regex", tunnelLogs, "-type", "f",
 			"-exec", "timeout", "-v", "3",
-			"grep", "-HasoP", "-m500", dockerRulesFilter, "{}", "+",
+			"grep", "-HasoP", "--devices=skip", "-m500", dockerRulesFilter, "{}", "+",
 			"-exec", "timeout", "-v", "2",
-			"grep", "-HasoP", "-m2000", dockerConnectionsFilter, "{}", "+",
+			"grep", "-HasoP", "--devices=skip", "-m2000", dockerConnectionsFilter, "{}", "+",
 		},
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 5,
@@ -115,9 +119,9 @@ var tunnelCommands = []Form{
 			"-o", "-regex", tunnelTables,
 			"-exec", "/bin/grep", "-HasnoE", "-m5000", tunnelTablesPattern, "{}", "+",
 			"-o", "-regex", tunnelArgv,
-			"-exec", "/bin/grep", "-HaszoP", tunnelArgvFilter, "{}", "+",
+			"-exec", "/bin/grep", "-HaszoP", "--devices=skip", tunnelArgvFilter, "{}", "+",
 			"-o", "-regex", tunnelFiles, "-type", "f", "-not", "-size", "+1024k",
-			"-exec", "/bin/grep", "-HaszoP", ingressFilter, "{}", "+",
+			"-exec", "/bin/grep", "-HaszoP", "--devices=skip", ingressFilter, "{}", "+",
 
 			"-o", "-path", "/var/lib",
 			"-exec", "/usr/bin/timeout", "2", "/usr/bin/journalctl",
@@ -136,9 +140,9 @@ var tunnelCommands = []Form{
 			"--include=config.v2.json", "--exclude-dir=mounts", tunnelImage, "{}", ";", "-prune",
 			"-o", "-regex", tunnelLogs, "-type", "f",
 			"-exec", "/usr/bin/timeout", "-v", "3",
-			"/bin/grep", "-HasoP", "-m500", dockerRulesFilter, "{}", "+",
+			"/bin/grep", "-HasoP", "--devices=skip", "-m500", dockerRulesFilter, "{}", "+",
 			"-exec", "/usr/bin/timeout", "-v", "2",
-			"/bin/grep", "-HasoP", "-m2000", dockerConnectionsFilter, "{}", "+",
+			"/bin/grep", "-HasoP", "--devices=skip", "-m2000", dockerConnectionsFilter, "{}", "+",
 		},
 
 		Role: Docker, Rights: Root, Effect: Reads, Since: 5,
@@ -152,10 +156,11 @@ var tunnelCommands = []Form{
 			"matchSNItoHost, and whether caPool is set. No other setting",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
-			"timeout", "8", "env", "-i", GuestPath, "find", "/proc/{init}/root/",
+			"timeout", "8", "env", "-i", GuestPath, "prlimit", "--data=268435456",
+			"find", "/proc/{init}/root/",
 			"-regextype", "posix-extended", "-not", "-regex", tunnelEntries, "-prune",
 			"-o", "-regex", tunnelFiles, "-type", "f", "-not", "-size", "+1024k",
-			"-exec", "grep", "-HaszoP", originFilter, "{}", "+",
+			"-exec", "grep", "-HaszoP", "--devices=skip", originFilter, "{}", "+",
 		},
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 6,
@@ -168,10 +173,11 @@ var tunnelCommands = []Form{
 		Reveals: "Same as lxc-cloudflared-origins",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
-			"timeout", "8", "env", "-i", GuestPath, "find", "/proc/{init}/root/",
+			"timeout", "8", "env", "-i", GuestPath, "prlimit", "--data=268435456",
+			"find", "/proc/{init}/root/",
 			"-regextype", "posix-extended", "-not", "-regex", tunnelEntries, "-prune",
 			"-o", "-regex", tunnelFiles, "-type", "f", "-not", "-size", "+1024k",
-			"-exec", "grep", "-HaszoP", originFilter, "{}", "+",
+			"-exec", "grep", "-HaszoP", "--devices=skip", originFilter, "{}", "+",
 		},
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 6,

@@ -49,6 +49,8 @@ func Filtered(out session.Output, err error) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case busybox.LacksPrlimit(out.Stdout, out.Stderr):
+		return nil, session.NotInspectable("", "reading the configuration needs GNU find and prlimit")
 	case busybox.Rejected(out.Stdout, out.Stderr):
 		return nil, NeedsGNU("", "reading the configuration", "find")
 	case bytes.Contains(out.Stderr, []byte("grep: ")), len(out.Stdout) > 0 && !bytes.HasSuffix(out.Stdout, []byte{0}):

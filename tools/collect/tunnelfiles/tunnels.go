@@ -49,6 +49,8 @@ func searchOnce(s *session.Session, e *session.Entry, p *inventory.Place, roots 
 	switch says := func(text string) bool { return bytes.Contains(out.Stderr, []byte(text)) }; {
 	case err != nil:
 		return cloudflared.Search{}, err
+	case busybox.LacksPrlimit(out.Stdout, out.Stderr):
+		return cloudflared.Search{}, session.NotInspectable("", "that needs GNU find and grep, and prlimit")
 	case busybox.Rejected(out.Stdout, out.Stderr), says("BusyBox"), says("grep: "):
 		return cloudflared.Search{}, session.NotInspectable("", "that needs GNU find and grep")
 	case out.Exit > 1, len(out.Stdout) == 0 && len(rawlogs.MissingPath.ReplaceAll(out.Stderr, nil)) > 0, says("timeout: sending signal"):

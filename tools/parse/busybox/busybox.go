@@ -16,6 +16,13 @@ var rejection = regexp.MustCompile(`(?m)^(?:find|grep|df|stat|env): (?:unrecogni
 // Rejected reports whether a program printed nothing because it lacks one of GNU's options.
 func Rejected(stdout, stderr []byte) bool { return len(stdout) == 0 && rejection.Match(stderr) }
 
+var missingPrlimit = regexp.MustCompile(`(?m)^env: .*prlimit`)
+
+// LacksPrlimit reports whether a command printed nothing because that program is missing, as it is with BusyBox.
+func LacksPrlimit(stdout, stderr []byte) bool {
+	return len(stdout) == 0 && missingPrlimit.Match(stderr)
+}
+
 // InitPID is the process under which [SplitSurvey] lists OpenRC's files.
 const InitPID = "1"
 
