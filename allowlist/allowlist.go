@@ -404,14 +404,14 @@ var slots = []slot{
 	{name: "{system,network}", shape: `system|network`, most: 1, rule: "system or network"},
 	{name: "{info,ls}", shape: `info|ls`, most: 1, rule: "info or ls"},
 
-	// Only these two hold paths. steering.go says how they may be used.
+	// Only these three hold paths. steering.go says how they may be used.
 	{
-		name: "{directories}", most: 1,
-		shape: `/(\\\|(/(\\\.)*[A-Za-z0-9_-]([A-Za-z0-9_-]|\\\.)*){1,20})*`,
+		name: "{directories}", shape: pathList, most: 1,
 		rule: "/ and at most 400 absolute paths, separated by escaped bars, in at most 8,000 " +
 			"bytes; each has at most 20 names of letters, digits, underscores, hyphens and escaped " +
-			"dots, but no . or .., and is outside /etc/pve",
+			"dots, but no . or .., and is outside /etc/pve and /proc",
 	},
+	{name: "{trees}", shape: pathList, most: 1, rule: "as for {directories}"},
 	{
 		name: "{mountpoint}", most: 1,
 		shape: `/|(/\.*[A-Za-z0-9_-][A-Za-z0-9._-]*){1,20}`,

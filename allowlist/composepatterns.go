@@ -44,7 +44,7 @@ const composeRules = `(?m)\A(?!(?&compose_file))[\s\S]++` + discard +
 	`|^(?&port_variable):?\K-` + portNumbers + `\}:` + portTarget + `(?=["']?(?&end))` +
 	`|^(?&port_variable)(?::?-[\d.]++)?\K\}:` + portNumbers + `:` + portTarget + `(?=["']?(?&end))` +
 	`|` + atItem + `-(?= )` +
-	`|[\s\S]++` + discard
+	`|\z|[\s\S]++` + discard
 
 // Where a rule applies, and the shapes of the values that it can print.
 const (
@@ -73,4 +73,4 @@ const composeWords = `\G(?:\A(?=[\s\S]*?<<)(?=[\s\S]*?\nservices:)|(?!\A)(?<!ser
 	`(?:\nservices:|\b(?:image|ports|ipv4_address|network_mode|profiles|extends|provider|scale|replicas)\b` +
 	`|\\[xuU]|(?<=[\s\[{,:])[&!](?=[\w<%-]))` +
 	`|\A[\s\S]*?\K(?:services|include)(?=["']?\s*+:)` +
-	`|\A.*+\K\n`
+	`|\A.*+\K\n|\z`

@@ -15,7 +15,7 @@ const composeKeywords = `(^[^ -~]{0,3}|[{,])[ "']*` +
 // and that a shell does not set by itself.
 const composeVariables = `\A(?=(?:.*+\n)*?(?:\xef\xbb\xbf)?services:)(?:[^$#]++|(?<!\S)#.*+|#|\$\$` +
 	`|\$(?=\{?(?:PWD|HOME|USER|HOSTNAME|PATH|[UG]ID|COMPOSE_PROJECT_NAME)\b)` +
-	`|\$(?![A-Za-z_]|\{\w++(?:\}|:?\?)))*+\K\$`
+	`|\$(?![A-Za-z_]|\{\w++(?:\}|:?\?)))*+\K\$|\z`
 
 // composeClaims prints the machine's side of each port mapping, and each fixed address, also where an
 // anchor holds it. A default ends with a brace if envClaims would print the variable's value, and begins
@@ -33,16 +33,16 @@ const composeClaims = `(?m)\A(?!(?&like_compose))[\s\S]++` + discard +
 	`|\G(?&at_host_port)(?=\$(?:(?&port_name)|\{(?&port_name)(?:\}|:?\?|:?-\})))\K\$` +
 	`|\G(?&to_value)\K[\s,\[{]` +
 	`|\G(?&to_key)\K(?:ports|ipv4_address|&)` +
-	`|[\s\S]++` + discard + claimDefinitions
+	`|\z|[\s\S]++` + discard + claimDefinitions
 
 // composeReferences prints the paths of the files that Compose reads besides this one, if they are named
-// like YAML or env files. A separator stands for any other.
+// like YAML or env files, or like files of secrets or labels. A separator stands for any other.
 const composeReferences = `(?m)\A(?!(?&compose_yaml))[\s\S]++` + discard +
 	`|\G(?&to_value)[\s,\[{](?=required: ++false)\Krequired: ++false` +
 	`|\G(?&to_value)[\s,\[{]["']?(?=(?&input))\K[\w./$}{:~@+-]{1,255}` +
 	`|\G(?&to_value)\K[\s,\[{]` +
 	`|\G(?&to_key)\K(?:include|extends|env_file|label_file)` +
-	`|[\s\S]++` + discard + referenceDefinitions
+	`|\z|[\s\S]++` + discard + referenceDefinitions
 
 // envClaims prints whole values without their names: ports, and private addresses. If such a name has a
 // value that Compose may turn into one, it prints an equals sign or colon for a port, and a dollar
@@ -51,7 +51,7 @@ const envClaims = `\G(?&to_setting)(?&port_setting)\K` + onePort + `(?=(?&value_
 	`|\G(?&to_setting)(?&address_setting)\K` + privateAddress + `(?=(?&value_end))` +
 	`|\G(?&to_setting)(?=(?&port_setting))[^=:]++\K[=:]` +
 	`|\G(?&to_setting)[^$]++\K\$` +
-	`|[\s\S]++` + discard + envDefinitions
+	`|\z|[\s\S]++` + discard + envDefinitions
 
 const (
 	onePort        = `(?:[1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0-2]\d|6553[0-5])`
@@ -129,7 +129,7 @@ const (
 		`(?<passed>(?:file|path):|(?:service|format|required(?=: ++true))` + oneValue +
 		`|project_directory: ++["']?\./?(?&done)["']?)` +
 		`(?<resume>(?<=extends)["']? *+:(?: ++[\w"'$].*+)?|(?<=include|env_file|label_file)["']? *+:|(?&rest))` +
-		`(?<input>(?=[^\s,]*?(?:\.ya?ml(?&done)|(?<![^\W_])(?i:env)(?![^\W_])))(?![^\s,]*?://)` +
+		`(?<input>(?=[^\s,]*?(?:\.ya?ml(?&done)|(?<![^\W_])(?i:env|secrets?|vars|labels?)(?![^\W_])))(?![^\s,]*?://)` +
 		`(?:[\w./~@+-]|\$\w|\$\{\w++(?::?-[\w./~-]*+)?\})++(?&done)))`
 
 	envDefinitions = `(?(DEFINE)` + variableNames +

@@ -47,9 +47,14 @@ const (
 	YAMLFiles     = `.*\.\(yml\|yaml\)`
 
 	// steeredInputs matches each of the given directories, and what may be an input directly in one.
-	steeredInputs = `\({directories}\|\)\(/[^/:]*\(\.yml\|\.yaml\|env[^/:]*\)\|\)`
-	// steeredEntries matches all that is directly in one.
+	steeredInputs = `\({directories}\|\)` + maybeInput
+	maybeInput    = `\(/[^/:]*\(\.yml\|\.yaml\|env[^/:]*\)\|\)`
+	// steeredEntries matches all that is directly in one. Of those, DatedInputs matches the files
+	// that Compose may read under another name than an env file's. Only their times are read.
 	steeredEntries = `\({directories}\)/[^/]*`
+	DatedInputs    = `.*[/._-]\(secret\|secrets\|vars\|label\|labels\)`
+	// besideStacks matches two levels of directories below each given tree, and what may be an input there.
+	besideStacks = `\({trees}\)` + oneLevel + oneLevel + maybeInput
 )
 
 const (
@@ -65,6 +70,7 @@ const (
 	// second, and no time of birth.
 	foundFormat      = `file %.9Y %d %i %.9Z %s %n`
 	targetFormat     = `target %.9Y %d %i %.9Z %s %n`
+	datedFormat      = `dated %.9Y %d %i %.9Z %s %n`
 	enteredFormat    = `directory %.9Y %d %.9Z %W %n`
 	unsearchedFormat = `unsearched %Y %n`
 	excludesFormat   = `excludes %s %n`
@@ -90,20 +96,28 @@ const (
 // The rules of the search for Compose files, in their order. -type p is never true, so find goes on
 // to the next rule after it.
 var (
-	// composeStart is for any find and grep, and gnuComposeStart ends the search unless they are GNU's.
+	// composeStart is for any find and grep, and gnuComposeStart ends the search unless they are
+	// GNU's. Some versions of stat would trigger an automount.
 	composeStart = argv{
 		"-path", "/proc/mounts", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 		"-o", "-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
+		"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+		"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 	}
 	gnuComposeStart = argv{
 		"-path", "/proc/mounts", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 		"-o", "-path", "/proc/mounts", "-not", "-exec", "prlimit", filterMemory,
 		"grep", "-oP", "--devices=skip", composeMounts, "/proc/mounts", ";", "-quit",
 		"-o", "-path", "/proc/mounts",
-		"-o", "-regex", steeredEntries, "-exec", "stat", "-c", entryFormat, "{}", "+", "-type", "p",
+		"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
+		"-exec", "prlimit", filterMemory, "grep", "-HaoE", "--devices=skip", volumeDevice, "{}", "+",
+		"-o", "-type", "d", "-fstype", "autofs", "-prune",
+		"-o", "-regex", steeredEntries, "-exec", "stat", "-c", entryFormat, "{}", "+",
+		"-not", "-type", "d", "-regex", DatedInputs, "-not", "-path", "*[[:cntrl:]]*",
+		"-exec", "stat", "-L", "-c", datedFormat, "{}", "+", "-type", "p",
 	}
 
-	// composeWalk opens only the options of volumes, and leaves the inputs to the rules after it. It
+	// composeWalk opens no file, and leaves the inputs to the rules after it. It
 	// reports symlinks and Btrfs subvolumes (inode 256), which could hide a file. ls -Q escapes what
 	// could forge a line.
 	composeWalk = argv{
@@ -111,16 +125,16 @@ var (
 		"-o", "-name", ".pxarexclude", "-exec", "stat", "-c", excludesFormat, "{}", "+",
 		"-o", "-path", "/etc/*.conf", "-type", "f",
 		"-exec", "stat", "-c", systemFormat, "{}", "+", "-type", "p",
-		"-o", "-name", "opts.json", "-type", "f", "-size", "+0c", "-regex", volumeOptions,
-		"-exec", "grep", "-HaoE", volumeDevice, "{}", "+",
 		"-o", "-type", "f", "-not", "-name", "*.y*ml", "-not", "-name", "*env*", // for speed
 		"-o", "-type", "d", "-regex", "{directories}", "-exec", "stat", "-c", enteredFormat, "{}", "+",
 		"-o", "-path", "*[[:cntrl:]]*", "-prune",
-		"-o", "-type", "d", "-not", "-regex", ComposePlaces, "-prune",
 		"-o", "-type", "d", "-regex", ComposeSkipped, "-prune",
+		"-o", "-type", "d", "-not", "-inum", "256", "-regex", besideStacks,
+		"-o", "-type", "d", "-not", "-regex", ComposePlaces, "-prune",
 		"-o", "-type", "d", "-path", sixthLevel, "-not", "-regex", ComposeDeepPlaces, "-prune",
 		"-o", "-type", "d", "-not", "-inum", "256",
 		"-o", "-not", "-regex", steeredInputs, "-not", "-regex", ComposePlaces,
+		"-not", "-regex", besideStacks,
 		"-o", "-type", "f", "-not", "-regex", ComposeInputs,
 		"-o", "-type", "l", "-name", ".*", "-exec", "ls", "-ldnQ", "{}", "+", "-type", "p",
 		"-o", "-not", "-type", "f", "-exec", "stat", "-c", unsearchedFormat, "{}", "+",
@@ -191,7 +205,7 @@ var (
 
 	// busyBoxFilters are for a machine without prlimit, or with BusyBox's find or grep. That grep
 	// rejects -P, so that only keywords are printed. That find starts no further program after one
-	// has failed, so those come first.
+	// has failed, so those come first, and each filter also matches the end of a file.
 	busyBoxFilters = argv{
 		"-o", "-type", "f", "-regex", YAMLFiles,
 		"-exec", "grep", "-HaoE", composeKeywords, "{}", "+", "-type", "p",

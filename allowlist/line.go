@@ -21,7 +21,7 @@ const (
 	Sudo     Become = "sudo"     // sudo -n for forms that need root
 	SudoAll  Become = "sudo-all" // sudo -n also for forms that need www-data
 	ViaGate  Become = "gate"     // the node-side gate raises them
-	maxWords        = 450
+	maxWords        = 500
 )
 
 // Raised reports whether a form runs as root where commands get their rights by b.

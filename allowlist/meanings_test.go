@@ -25,6 +25,8 @@ var pathMeanings = map[string]string{
 	ComposeInputs:     "that of a YAML file, or of an env file such as `.env`, `db.env` or `.env.local`",
 	"{directories}":   "one of the given directories",
 	steeredInputs:     "one of the given directories, or named like a YAML or env file directly in one",
+	besideStacks:      "a visible directory up to two levels below one of the given trees, or named like a YAML or env file in one",
+	DatedInputs:       "one whose name ends in the word `secret`, `secrets`, `vars`, `label` or `labels`",
 	steeredEntries:    "directly in one of the given directories",
 	YAMLFiles:         "that of a YAML file",
 
@@ -112,7 +114,7 @@ var filterMeanings = map[string]string{
 	composeKeywords:                    "a few fixed words, such as `ports:`, `extends:` and `${`",
 	composeVariables:                   "a dollar sign, if a Compose file uses a variable that has no default",
 	composeClaims:                      "the published ports and fixed addresses of a Compose file, with the defaults of their variables",
-	composeReferences:                  "the paths of the YAML and env files that a Compose file includes, extends or reads",
+	composeReferences:                  "the paths of the YAML, env, secrets and label files that a Compose file includes, extends or reads",
 	envClaims:                          "whole values without their names: ports and private IPv4 addresses, [if their names say so](../SECURITY.md#compose-files)",
 	composeFilterBy2:                   "[the listed keys](../SECURITY.md#compose-files) of a Compose file that is indented by two spaces",
 	composeFilterBy4:                   "the same keys of one that is indented by four",

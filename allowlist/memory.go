@@ -12,7 +12,7 @@ var streamingPrograms = argv{"/usr/bin/env", "/usr/bin/find", "/usr/bin/head", "
 
 // unlimitedSearches also run on Docker hosts that have only BusyBox, which lacks prlimit. Below /var,
 // the first one's grep reads only the host's own crontabs, which no guest or file server writes.
-// The second one's is given no file that find saw with more than 256 KiB, and ends within nine seconds.
+// The second one's is given no file that find saw with more than 1 MiB, and ends within nine seconds.
 var unlimitedSearches = argv{"host-workloads", "host-busybox-compose-files"}
 
 const (

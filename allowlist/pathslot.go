@@ -25,14 +25,14 @@ func pathSlotIndex(pattern string) int {
 func areWithinLimits(value string) bool {
 	directories := DirectoriesIn(value)
 	return len(value) <= longestDirectories && len(directories) <= mostDirectories+1 &&
-		!slices.ContainsFunc(directories, isInClusterFilesystem)
+		!slices.ContainsFunc(directories, isClosed)
 }
 
-func isInClusterFilesystem(directory string) bool {
-	return strings.HasPrefix(directory+"/", clusterFilesystem+"/")
+func isClosed(directory string) bool {
+	return slices.ContainsFunc(closedDirectories, func(closed string) bool { return strings.HasPrefix(directory+"/", closed+"/") })
 }
 
-// DirectoriesIn returns the paths in a value of {directories}.
+// DirectoriesIn returns the paths in a value of {directories} or {trees}.
 func DirectoriesIn(value string) []string {
 	return strings.Split(strings.ReplaceAll(value, `\.`, "."), directorySeparator)
 }
@@ -68,5 +68,22 @@ func SteerTo(directories []string) string {
 			ways[way] = true
 		}
 	}
-	return strings.ReplaceAll(strings.Join(slices.Sorted(maps.Keys(ways)), directorySeparator), ".", `\.`)
+	return listOf(slices.Collect(maps.Keys(ways)))
+}
+
+// TreesAt returns the value of {trees} for the first few of some directories that the slot admits.
+func TreesAt(directories []string) string {
+	const most = 12 // which always fit, also in one line with all {directories}
+	trees := []string{"/"}
+	for _, directory := range directories {
+		if IsSteerable(directory) && len(trees) <= most && !slices.Contains(trees, directory) {
+			trees = append(trees, directory)
+		}
+	}
+	return listOf(trees)
+}
+
+func listOf(directories []string) string {
+	slices.Sort(directories)
+	return strings.ReplaceAll(strings.Join(directories, directorySeparator), ".", `\.`)
 }

@@ -14,14 +14,14 @@ func TestPathSlotValues(t *testing.T) {
 			good: []string{"/", "/home", "/mnt/.ix-apps", "/srv/a..b/-c_", "/etc/pvex", deep},
 			bad: []string{
 				"", "home", "-delete", "/home/", "//", "/a//b", "/.", "/..", "/a/../b", "/a/./b", "/...", "/a b", "/a*", "/a\n", "/é", `/a\.b`,
-				"/etc/pve", "/etc/pve/priv", deep + "/a", "/" + strings.Repeat("a", 255),
+				"/proc", "/proc/1/root", "/etc/pve", "/etc/pve/priv", deep + "/a", "/" + strings.Repeat("a", 255),
 			},
 		},
 		"{directories}": {
 			good: []string{"/", `/\|/a`, `/\|/a\|/a/\.b\.c`, `/\|` + deep, "/" + strings.Repeat(`\|/a`, 400)},
 			bad: []string{
 				"", "/a", `/\|`, `/\|a`, `/\|/`, `/\|/a/`, `/\|/a.b`, `/\|/.*`, `/\|/a*`, `/\|/\.`, `/\|/\.\.`, `/\|/a/\.\./b`, `/\|/a\)`, `/\|/a\`, `/|/a`,
-				`/\|/[a]`, `/\|/a\{9\}`, `/\|/a\1`, `/\|/a b`, `/\|/é`, "/\\|/a\n", `/\|/etc/pve`, `/\|/etc/pve/priv`, `/\|` + deep + "/a",
+				`/\|/[a]`, `/\|/a\{9\}`, `/\|/a\1`, `/\|/a b`, `/\|/é`, "/\\|/a\n", `/\|/proc`, `/\|/etc/pve`, `/\|/etc/pve/priv`, `/\|` + deep + "/a",
 				"/" + strings.Repeat(`\|/a`, 401), `/\|/` + strings.Repeat("a", 8000),
 			},
 		},
@@ -59,7 +59,7 @@ func TestSteerTo(t *testing.T) {
 			}
 			words := slices.Clone(f.Argv)
 			for i := range words {
-				words[i] = strings.ReplaceAll(words[i], "{directories}", value)
+				words[i] = strings.NewReplacer("{directories}", value, "{trees}", TreesAt(many)).Replace(words[i])
 			}
 			c, err := Check(f.Role, fill(words, 0)...)
 			if err != nil || len(c.Wire(Sudo)) > MaxLine || !slices.Contains(DirectoriesIn(value), many[0]) {
@@ -84,8 +84,9 @@ func TestPathsAreOnlyPatternsAndCheckedMountPoints(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, a := range arguments {
-			if strings.Contains(a.Text, "{directories}") && (a.Program != "find" || a.Option != "-regex") {
-				t.Errorf("%s: {directories} is not a pattern of find: %+v", f.ID, a)
+			isList := strings.Contains(a.Text, "{directories}") || strings.Contains(a.Text, "{trees}")
+			if isList && (a.Program != "find" || a.Option != "-regex") {
+				t.Errorf("%s: a list of paths is not a pattern of find: %+v", f.ID, a)
 			}
 		}
 		if !slices.Contains(f.Argv, "-xdev") || slices.Contains(f.Argv, "-regextype") {

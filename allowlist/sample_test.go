@@ -33,6 +33,7 @@ var samples = map[string][]string{
 	"{mount}":       {"none", "data-2"},
 	"{mountpoint}":  {"/", "/home", "/mnt/.disk-2"},
 	"{directories}": {"/", `/\|/srv\|/srv/\.a-b_c`},
+	"{trees}":       {"/", `/\|/srv/\.a-b_c`},
 	"{since}":       {"@1795953400"},
 	"{until}":       {"@1795953550"},
 	"{ip}":          {"10.0.0.9", "192.168.254.255", "fd00::1", "2001:db8::a:b"},

@@ -59,10 +59,10 @@ func (s *slot) holds(v string) bool {
 	switch s.name {
 	case "{ip}":
 		return unicast(v)
-	case "{directories}":
+	case "{directories}", "{trees}":
 		return areWithinLimits(v)
 	case "{mountpoint}":
-		return len(v) <= longestMountPoint && !isInClusterFilesystem(v)
+		return len(v) <= longestMountPoint && !isClosed(v)
 	}
 	return true
 }

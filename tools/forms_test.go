@@ -52,7 +52,7 @@ var composed = map[string][]string{
 	`"workloads", sample`:          {"lxc-workloads", "qemu-workloads", "host-workloads"},
 	`"docker-env-files"`:           {"lxc-docker-env-files", "qemu-docker-env-files", "host-docker-env-files"},
 	`"compose-files"`:              {"lxc-compose-files", "qemu-compose-files", "host-compose-files"},
-	`"compose-mount"`:              {"lxc-compose-mount", "qemu-compose-mount"},
+	`"busybox-compose-files"`:      {"lxc-busybox-compose-files", "qemu-busybox-compose-files", "host-busybox-compose-files"},
 	`"docker-objects"`:             {"lxc-docker-objects", "qemu-docker-objects", "host-docker-objects"},
 	`"docker-disk"`:                {"lxc-docker-disk", "qemu-docker-disk", "host-docker-disk"},
 	`"docker-settings-inspect"`:    {"lxc-docker-settings-inspect", "qemu-docker-settings-inspect", "host-docker-settings-inspect"},

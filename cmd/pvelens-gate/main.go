@@ -88,6 +88,10 @@ func gate(words []string, line string) int {
 		log(warning, "command %s: skipped because it could start, wake or mount something (precondition: %s) (uid %d)", c.ID(), what, os.Getuid())
 		return fail(exitRefused, "command %s: skipped because it could start, wake or mount something (precondition: %s)", c.ID(), what)
 	}
+	if !startsAtDisk(c, h) {
+		log(warning, "command %s: skipped because its starting point is not on a local disk (uid %d)", c.ID(), os.Getuid())
+		return fail(exitRefused, "command %s: skipped because its starting point is not on a local disk", c.ID())
+	}
 	if opensMountedFile(c) {
 		log(warning, "command %s: skipped because it could open what a container has mounted (uid %d)", c.ID(), os.Getuid())
 		return fail(exitRefused, "command %s: skipped because it could open what a container has mounted", c.ID())

@@ -13,7 +13,7 @@ func FindPxarExcludes(s *session.Session, p *docker.DockerPlace) ([]string, erro
 	if !p.HasRootDocker() {
 		return nil, nil
 	}
-	found, sent, err := searchStacks(s, p, usualSearch(p))
+	found, sent, err := searchStacks(s, p, usualSearch(s, p))
 	var sources []string
 	for _, c := range p.Containers {
 		for _, mount := range c.Mounts {
@@ -23,6 +23,6 @@ func FindPxarExcludes(s *session.Session, p *docker.DockerPlace) ([]string, erro
 	if sent.Mounts = disksOf(s, p, found, sources); sent.Mounts == nil {
 		return found.PxarExcludes, err
 	}
-	onDisks, _ := searchBy(s, p, &sent, usualSearch(p)) // an error would be that of the root again
+	onDisks, _ := searchBy(s, p, &sent, usualSearch(s, p)) // an error would be that of the root again
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(found.PxarExcludes, onDisks.PxarExcludes)))), err
 }

@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/collect/containerhistory"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/model/stackstate"
+	"pvelens/tools/parse"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -28,7 +29,7 @@ func firstPlan(s *session.Session, p *docker.DockerPlace) plan {
 	first, _ := session.Cached(s, key, func() (plan, error) { // it does not fail
 		last := docker.LoadSearchPlan(s, p)
 		if last == nil {
-			return plan{Directories: steerable(labelledDirectories(s, p))}, nil
+			return plan{Directories: steerable(labelledDirectories(s, p)), Trees: treesOf(s, p, nil)}, nil
 		}
 		if s.Begun.Sub(last.LackedGNUAt).Abs() > gnuRetry {
 			last.LackedGNUAt = time.Time{}
@@ -61,7 +62,18 @@ func steerable(directories []string) []string {
 func nextPlan(s *session.Session, p *docker.DockerPlace, sent plan, found stackfiles.Search) plan {
 	facts := stackstate.Facts{Containers: p.Containers, Seen: docker.LoadSeenStacks(s, p), Files: stackfiles.Machine{Search: found}}
 	directories := facts.Directories()
-	return plan{Directories: steerable(directories), Mounts: disksOf(s, p, found, directories), LackedGNUAt: sent.LackedGNUAt}
+	return plan{Directories: steerable(directories), Mounts: disksOf(s, p, found, directories), Trees: treesOf(s, p, found.Links), LackedGNUAt: sent.LackedGNUAt}
+}
+
+// treesOf needs only the list of containers.
+func treesOf(s *session.Session, p *docker.DockerPlace, links parse.Symlinks) []string {
+	stacks := show.Each(docker.LoadSeenStacks(s, p), func(seen stackstate.Seen) string { return seen.Directory })
+	for _, c := range p.Listed {
+		if c.Compose != nil {
+			stacks = append(stacks, c.Compose.WorkingDir)
+		}
+	}
+	return stackstate.Trees(show.Only(stacks, path.IsAbs), links)
 }
 
 // disksOf returns the mount points of the further disks that hold some directories and may be searched, sorted.
@@ -83,5 +95,6 @@ func covers(sent, needed plan) bool {
 		return !isSent
 	}
 	isNewMount := func(mount string) bool { return !slices.Contains(sent.Mounts, mount) }
-	return !slices.ContainsFunc(needed.Directories, isNewDirectory) && !slices.ContainsFunc(needed.Mounts, isNewMount)
+	isNewTree := func(tree string) bool { return !slices.Contains(sent.Trees, tree) }
+	return !slices.ContainsFunc(needed.Directories, isNewDirectory) && !slices.ContainsFunc(needed.Mounts, isNewMount) && !slices.ContainsFunc(needed.Trees, isNewTree)
 }

@@ -26,6 +26,7 @@ func searchStacks(s *session.Session, p *docker.DockerPlace, limit searchLimit) 
 			return found, sent, err
 		}
 		needed := nextPlan(s, p, sent, found)
+		needed.IsSlow = p.Guest == nil && limit == longSearch && !found.IsCut
 		if covers(sent, needed) || found.IsCut || searches == mostSearches {
 			if p.Place.Status == model.PlaceOK {
 				docker.RememberSearchPlan(s, p, needed)
@@ -66,7 +67,7 @@ func searchBy(s *session.Session, p *docker.DockerPlace, sent *plan, limit searc
 func searchFrom(s *session.Session, p *docker.DockerPlace, mount string, sent plan, limit searchLimit) (stackfiles.Machine, error) {
 	command := show.Either(sent.LackedGNUAt.IsZero(), "compose-files", "busybox-compose-files")
 	directories := allowlist.SteerTo(sent.Directories)
-	values := []string{limit.String(), mount, directories}
+	values := []string{limit.String(), mount, directories, allowlist.TreesAt(sent.Trees)}
 	key := session.Question{Entry: p.Entry, Form: command + " " + p.Place.Type, Values: strings.Join(slices.Concat([]string{p.Vmid()}, values), " ")}
 	return session.Cached(s, key, func() (stackfiles.Machine, error) {
 		out, err := guestos.RunOnce(s, p.ReadAs(), command, values)
@@ -84,7 +85,7 @@ func searchFrom(s *session.Session, p *docker.DockerPlace, mount string, sent pl
 // searchFirst sends the searches of the first plan, and returns that of the root.
 func searchFirst(s *session.Session, p *docker.DockerPlace) stackfiles.Machine {
 	sent := firstPlan(s, p)
-	_, _ = searchBy(s, p, &sent, usualSearch(p)) // a reader of the files gets the error from the cache
-	root, _ := searchFrom(s, p, "/", sent, usualSearch(p))
+	_, _ = searchBy(s, p, &sent, usualSearch(s, p)) // a reader of the files gets the error from the cache
+	root, _ := searchFrom(s, p, "/", sent, usualSearch(s, p))
 	return root
 }

@@ -27,10 +27,14 @@ const longSearch searchLimit = 9
 
 func (l searchLimit) String() string { return strconv.Itoa(int(l)) }
 
-// usualSearch gives a VM a second more, because its command also lists Docker's objects.
-func usualSearch(p *docker.DockerPlace) searchLimit {
-	if p.IsReadAsVM() {
+// usualSearch gives a VM a second more, because its command also lists Docker's objects. A Docker host starts its
+// filters once for each directory, so one with many needs the long limit.
+func usualSearch(s *session.Session, p *docker.DockerPlace) searchLimit {
+	switch {
+	case p.IsReadAsVM():
 		return 3
+	case p.Guest == nil && firstPlan(s, p).IsSlow:
+		return longSearch
 	}
 	return 2
 }

@@ -18,8 +18,8 @@ func Read(s *session.Session, p *docker.DockerPlace, patience Patience) (stackfi
 	if !p.HasRootDocker() {
 		return stackfiles.Machine{}, nil
 	}
-	found, _, searchErr := searchStacks(s, p, usualSearch(p))
-	if found.IsCut && patience == WaitUntilSure {
+	found, _, searchErr := searchStacks(s, p, usualSearch(s, p))
+	if found.IsCut && (patience == WaitUntilSure || p.Guest == nil) {
 		found, _, searchErr = searchStacks(s, p, longSearch)
 	}
 	objects, err := readObjects(s, p)

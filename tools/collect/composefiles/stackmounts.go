@@ -1,6 +1,7 @@
 package composefiles
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
@@ -21,8 +23,17 @@ func MayStartAt(s *session.Session, p *docker.DockerPlace, mount string) bool {
 	if p.Guest == nil {
 		return true
 	}
-	mayWake := slices.Contains(s.Profile.SearchWake, strconv.Itoa(p.Guest.VMID))
+	mayWake := slices.ContainsFunc(s.Profile.SearchWake, func(entry string) bool {
+		return entry == strconv.Itoa(p.Guest.VMID) || strings.EqualFold(entry, p.Guest.Name)
+	})
 	return mayWake || p.Guest.Config != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)
+}
+
+// SparedDisks returns the mount points at which only search_wake would let a search start.
+func SparedDisks(s *session.Session, p *docker.DockerPlace, found stackfiles.Search) []string {
+	return show.Only(slices.Sorted(maps.Keys(found.Mounts)), func(mount string) bool {
+		return found.DiskOf(mount) == mount && allowlist.IsSteerable(mount) && !MayStartAt(s, p, mount)
+	})
 }
 
 // StartAt returns the parameters with which a search starts at a guest's mount point, or nil if it cannot or

@@ -31,13 +31,18 @@ type SearchPlan struct {
 	// Directories are those to which the search is steered, and Mounts those at which it starts besides the root.
 	Directories []string `json:"directories,omitempty"`
 	Mounts      []string `json:"mounts,omitempty"`
+	// Trees may hold further stacks.
+	Trees []string `json:"trees,omitempty"`
+	// IsSlow is set for a Docker host that has needed the longer time limit.
+	IsSlow bool `json:"slow,omitempty"`
 	// LackedGNUAt is when the machine was last found to need the search's variant for BusyBox.
 	LackedGNUAt time.Time `json:"lacked_gnu_at,omitzero"`
 }
 
 // Equal reports whether two plans would be stored alike.
 func (p SearchPlan) Equal(other SearchPlan) bool {
-	return slices.Equal(p.Directories, other.Directories) && slices.Equal(p.Mounts, other.Mounts) && p.LackedGNUAt.Equal(other.LackedGNUAt)
+	isAlike := slices.Equal(p.Directories, other.Directories) && slices.Equal(p.Mounts, other.Mounts) && slices.Equal(p.Trees, other.Trees)
+	return isAlike && p.IsSlow == other.IsSlow && p.LackedGNUAt.Equal(other.LackedGNUAt)
 }
 
 const bundlePause = 24 * time.Hour

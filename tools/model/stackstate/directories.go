@@ -4,8 +4,10 @@ import (
 	"iter"
 	"path"
 	"slices"
+	"strings"
 
 	"pvelens/tools/model"
+	"pvelens/tools/parse"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
@@ -60,4 +62,27 @@ func pathsOf(directory string, inputs []input) []string {
 
 func byDirectory(members []model.Container) iter.Seq2[string, []model.Container] {
 	return show.Groups(members, func(m model.Container) string { return m.WorkingDir })
+}
+
+// systemDirectories hold many things besides stacks.
+var systemDirectories = []string{"/", "/etc", "/home", "/run", "/tmp", "/usr", "/var", "/var/lib"}
+
+// Trees returns the directories that may hold further stacks, up to two levels below them, although the search does not
+// come there by itself. They are beside the directories of known stacks, as in REPOSITORY/CATEGORY/APPLICATION.
+func Trees(stacks []string, links parse.Symlinks) (trees []string) {
+	for _, directory := range stacks {
+		directory = links.Resolve(directory)
+		parent := path.Dir(directory)
+		isUsual := stackfiles.IsSearched(path.Join(parent, "other", defaultNames[0]))
+		if isUsual || slices.Contains(systemDirectories, parent) || stackfiles.IsInVolumes(directory) {
+			continue
+		}
+		tree := path.Dir(parent)
+		if isHidden := strings.HasPrefix(path.Base(parent), "."); isHidden || strings.Count(tree, "/") < 2 || slices.Contains(systemDirectories, tree) {
+			tree = parent
+		}
+		trees = show.AppendOnce(trees, tree)
+	}
+	slices.Sort(trees)
+	return trees
 }

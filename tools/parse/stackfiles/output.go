@@ -13,7 +13,8 @@ import (
 // printed is the output of the search, by kind.
 type printed struct {
 	// files are the regular ones, stops all else, and targets what the symlinks among those lead to.
-	files, stops, targets map[string]status
+	// dated are the inputs of which only the times are read.
+	files, stops, targets, dated map[string]status
 	// These have the matches of each pattern, by path. claims are those of composeClaims and envClaims.
 	tokens, words, keywords, claims, references map[string][]string
 	// mounts maps each path to the type of the last mount on it.
@@ -45,7 +46,7 @@ type status struct {
 func splitOutput(out string) printed {
 	p := printed{
 		files: map[string]status{}, stops: map[string]status{}, targets: map[string]status{}, mounts: map[string]string{},
-		links: parse.Symlinks{}, directories: map[string]Directory{}, unopened: map[string]bool{}, renewed: map[string]bool{},
+		dated: map[string]status{}, links: parse.Symlinks{}, directories: map[string]Directory{}, unopened: map[string]bool{}, renewed: map[string]bool{},
 		tokens: map[string][]string{}, words: map[string][]string{}, keywords: map[string][]string{},
 		claims: map[string][]string{}, references: map[string][]string{},
 	}
@@ -133,6 +134,8 @@ func (p *printed) readLine(line string) {
 			p.unopened[name] = true
 		}
 		p.files[name] = s
+	case kind == "dated" && isDated:
+		p.dated[name] = s
 	case kind == "target" && isDated:
 		p.targets[name] = s
 	case kind == "directory" && len(numbers) == 4:

@@ -33,7 +33,7 @@ func (s Search) fileAt(name string) (File, bool) {
 
 // RealPath returns the path by which the search comes to a file. The file itself may be a symlink.
 func (s Search) RealPath(file string) string {
-	if !path.IsAbs(file) || len(s.Links) == 0 || startOf(file) != "/" {
+	if !path.IsAbs(file) || len(s.Links) == 0 || IsInVolumes(file) {
 		return file
 	}
 	return path.Join(s.Links.Resolve(path.Dir(file)), path.Base(file))
@@ -43,7 +43,8 @@ func (s Search) RealPath(file string) string {
 func (s Search) Lacks(file string) bool {
 	real := s.RealPath(file)
 	_, isFound := s.fileAt(real)
-	isCovered := IsSearched(real) || s.Steered[path.Dir(real)] && IsInput(real)
+	isDated := len(s.EntryTimes) > 0 && datedFiles().MatchString(real) // which takes GNU's tools
+	isCovered := IsSearched(real) || s.Steered[path.Dir(real)] && (IsInput(real) || isDated)
 	return !isFound && s.IsComplete && isCovered && s.StopBefore(real) == ""
 }
 
@@ -61,7 +62,7 @@ func (s Search) StopBefore(file string) string {
 // DiskOf returns the mount point at which a further search must start to come to a directory. It is "" if there is
 // none, or if the way to it leads over a share, an automount or another filesystem that is not a disk's.
 func (s Search) DiskOf(directory string) (mount string) {
-	if startOf(directory) != "/" {
+	if IsInVolumes(directory) {
 		return ""
 	}
 	for way := directory; way != "/" && path.IsAbs(way); way = path.Dir(way) {
@@ -81,6 +82,9 @@ func isWithin(file, dir string) bool {
 	return strings.HasPrefix(file+"/", strings.TrimSuffix(dir, "/")+"/")
 }
 
+// IsInVolumes reports whether a path is in the usual directory of Docker's volumes, where a search starts anyway.
+func IsInVolumes(file string) bool { return startOf(file) != "/" }
+
 // startOf returns the starting point of the search that leads to a path.
 func startOf(file string) string {
 	for _, start := range []string{allowlist.DockerVolumes, allowlist.SnapVolumes} {
@@ -97,6 +101,7 @@ var (
 	skipped    = pathPattern(allowlist.ComposeSkipped)
 	deepPlaces = pathPattern(allowlist.ComposeDeepPlaces)
 	yamlFiles  = pathPattern(allowlist.YAMLFiles)
+	datedFiles = pathPattern(allowlist.DatedInputs)
 	inputFiles = pathPattern(allowlist.ComposeInputs)
 )
 

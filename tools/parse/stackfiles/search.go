@@ -222,6 +222,11 @@ func (out printed) readFiles() (files []File) {
 		}
 		files = append(files, link)
 	}
+	for name, found := range out.dated {
+		if !IsInput(name) {
+			files = append(files, File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, IsEnv: true})
+		}
+	}
 	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	return files
 }

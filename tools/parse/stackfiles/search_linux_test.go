@@ -30,6 +30,11 @@ var (
 	hiddenFiles = []string{"/opt/link/compose.yaml", "/opt/b/nowhere.env", "/opt/b/loop.env", "/mnt/disk/a/compose.yaml"}
 )
 
+// routes has the first values of each variant for GNU's tools.
+var routes = map[string][]string{"lxc-compose-files": {"101", "9"}, "qemu-compose-files": {"101", "9"}, "host-compose-files": {"9"}}
+
+func forBusyBox(id string) string { return strings.Replace(id, "-", "-busybox-", 1) }
+
 func plantStacks(t *testing.T) {
 	files := map[string]string{
 		"/opt/link": "-> /volume1", "/opt/a/compose.yaml": "-> .secret", "/opt/big.yaml": webFile + "    ports: [8001:80]\n" + strings.Repeat("#\n", 1<<17),
@@ -50,10 +55,15 @@ func plantStacks(t *testing.T) {
 		echo '0: /var/run/docker/metrics.sock' >/proc/net/unix`, webFile)
 }
 
-// send is testbed.Send for a command whose standard error matters.
+// send searches the root without steering. The values are the VMID, if any, and the seconds.
 func send(t *testing.T, id string, values ...string) Search {
-	form := allowlist.ByID(id)
-	c, err := allowlist.Check(form.Role, form.Words(values...)...)
+	return steer(t, id, values, "/", nil)
+}
+
+// steer is testbed.Send for a search whose standard error matters.
+func steer(t *testing.T, id string, values []string, mount string, directories []string, trees ...string) Search {
+	form, ways := allowlist.ByID(id), allowlist.SteerTo(directories)
+	c, err := allowlist.Check(form.Role, form.Words(slices.Concat(values, []string{mount, ways, allowlist.TreesAt(trees)})...)...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +75,7 @@ func send(t *testing.T, id string, values ...string) Search {
 	if strings.Contains(stdout.String()+stderr.String(), "planted") {
 		t.Errorf("%s prints a secret: %q %q", id, &stdout, &stderr)
 	}
-	return Request{}.Parse(cmd.ProcessState.ExitCode(), stdout.Bytes(), stderr.Bytes())
+	return Request{mount, allowlist.DirectoriesIn(ways)}.Parse(cmd.ProcessState.ExitCode(), stdout.Bytes(), stderr.Bytes())
 }
 
 func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
@@ -108,24 +118,16 @@ func TestSearchOfAMachine(t *testing.T) {
 		return
 	}
 	plantStacks(t)
-	routes := map[string][]string{"lxc-compose-files": {"101", "9"}, "qemu-compose-files": {"101", "9"}, "host-compose-files": {"9"}}
 	for id, values := range routes {
 		checkSearch(t, id, send(t, id, values...), true)
+		checkSearch(t, forBusyBox(id), send(t, forBusyBox(id), values...), true)
 	}
 	testbed.SetUp(t, `mkdir /run/b; mv /opt/b/nowhere.env /opt/b/loop.env /run/b`) // Send accepts no complaint
-	if s := (Request{}).Parse(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil); len(s.Files) <= len(searchedFiles) {
+	if s := (Request{}).Parse(0, testbed.Send(t, "lxc-compose-files", "101", "9", "/", "/", "/"), nil); len(s.Files) <= len(searchedFiles) {
 		t.Errorf("through the gate: %+v", s)
 	}
 	testbed.SetUp(t, `mv /run/b/* /opt/b`)
 
-	t.Run("a further filesystem", func(t *testing.T) {
-		root := send(t, "lxc-compose-files", "101", "9")
-		s := root.With("/mnt/disk", send(t, "lxc-compose-mount", "101", "9", "none", "mnt", "disk"))
-		file, _ := s.File("/mnt/disk/a/compose.yaml")
-		if !slices.Equal(root.LocalMounts, []string{"/mnt/disk"}) || !file.IsCompose.Value || !s.Lacks("/mnt/disk/b/compose.yaml") {
-			t.Errorf("got %+v", s)
-		}
-	})
 	t.Run("a bind mount of the same filesystem", func(t *testing.T) {
 		testbed.SetUp(t, `
 			mount --bind /opt/stacks /opt/stacks
@@ -139,7 +141,10 @@ func TestSearchOfAMachine(t *testing.T) {
 	t.Run("BusyBox", func(t *testing.T) {
 		testbed.UseBusyBox(t)
 		for id, values := range routes {
-			checkSearch(t, id+" with BusyBox", send(t, id, values...), false)
+			if s := send(t, id, values...); !s.LacksGNU {
+				t.Errorf("%s with BusyBox: %+v", id, s)
+			}
+			checkSearch(t, id+" with BusyBox", send(t, forBusyBox(id), values...), false)
 		}
 	})
 	for name, c := range map[string]struct{ id, script string }{
@@ -169,21 +174,21 @@ func TestSearchPassesLinksDevicesAndExcludes(t *testing.T) {
 		volumes + "/db/_data/.pxarexclude": "planted\n", "/opt/.pxarexclude": "", "/etc/a.conf": "planted\n",
 	}))
 	testbed.SetUp(t, `echo '/dev/a / ext4 rw 0 0' >/proc/mounts`)
-	check := func(t *testing.T) {
-		s := send(t, "lxc-compose-files", "101", "9")
+	check := func(t *testing.T, id string) {
+		s := send(t, id, "101", "9")
 		if !s.IsComplete || len(s.Files) != 1 || s.Files[0].ChangedAt.IsZero() || s.SystemChangedAt.IsZero() || s.Links["/appdata"] != volumes+"/db/_data" ||
 			!maps.Equal(s.Devices, map[string]string{"via": "/srv/a&b"}) || !slices.Equal(s.PxarExcludes, []string{volumes + "/db/_data/.pxarexclude"}) {
 			t.Errorf("got %+v", s)
 		}
 	}
-	check(t)
+	check(t, "lxc-compose-files")
 	t.Run("BusyBox", func(t *testing.T) {
 		testbed.UseBusyBox(t)
 		testbed.SetUp(t, `rm "$1"/via/opts.json`, volumes)
-		if s := send(t, "lxc-compose-files", "101", "9"); len(s.Files) != 1 {
+		if s := send(t, "lxc-busybox-compose-files", "101", "9"); len(s.Files) != 1 {
 			t.Errorf("without any local device: %+v", s)
 		}
 		testbed.SetUp(t, `echo '{"MountDevice":"/srv/a&b"}' >"$1"/via/opts.json`, volumes)
-		check(t)
+		check(t, "lxc-busybox-compose-files")
 	})
 }

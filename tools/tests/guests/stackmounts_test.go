@@ -26,15 +26,14 @@ type withStacksMounted struct{ fixtures.Source }
 func (s withStacksMounted) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	out := " / ext4 \n " + stacksMount + " ext4 \n"
 	kind, verb, _ := strings.Cut(c.ID(), "-")
-	switch verb {
-	case "compose-files":
-	case "compose-mount":
+	if verb != "compose-files" {
+		return s.Source.Answer(c)
+	}
+	if c.Values()["mountpoint"][0] == stacksMount {
 		out += "file 1700000000 " + stackFile + "\n"
 		for _, token := range []string{"1:services", "services:", "  extra:", "    image: redis:8"} {
 			out += stackFile + ":" + token + "\x00"
 		}
-	default:
-		return s.Source.Answer(c)
 	}
 	if kind == "qemu" {
 		text, _ := json.Marshal(out) // a string always has an encoding
@@ -49,7 +48,7 @@ func TestStacksOnAFurtherFilesystemOfAVM(t *testing.T) {
 	vm.scenario = routedHomelab(t, h)
 	vm.scenario.Machines[0].Source = withStacksMounted{vm.scenario.Machines[0].Source}
 	vm.expect(vm.start(), `list_stacks {"guest":"102"}`, isCompared)
-	if !slices.Contains(vm.overSSH, "qemu-compose-mount") {
+	if !slices.Contains(vm.overSSH, "qemu-compose-files") {
 		t.Errorf("the list sent %v", vm.overSSH)
 	}
 }

@@ -65,10 +65,11 @@ var beyondScenarios = map[string]string{
 	"GATE_OUTDATED": needsRefusal,
 	"SUDO_REFUSED":  needsRefusal,
 
-	"qemu-container-sockets": "it needs a VM's own SSH; TestAListReadsOnlyTheSocketsThatItShows has it",
-	"qemu-docker-objects":    "it needs a search that fails; TestImagesOfAVMAreListedAlthoughTheSearchFails has one",
-	"lxc-compose-mount":      needsFurtherFilesystem,
-	"qemu-compose-mount":     needsFurtherFilesystem,
+	"qemu-container-sockets":     "it needs a VM's own SSH; TestAListReadsOnlyTheSocketsThatItShows has it",
+	"qemu-docker-objects":        "it needs a search that fails; TestImagesOfAVMAreListedAlthoughTheSearchFails has one",
+	"lxc-busybox-compose-files":  needsBusyBoxDocker,
+	"qemu-busybox-compose-files": needsBusyBoxDocker,
+	"host-busybox-compose-files": needsBusyBoxDocker,
 
 	"qemu-host-keys": "only init sends it; the tests in init_vmkeys_linux_test.go have it",
 
@@ -106,7 +107,7 @@ var beyondScenarios = map[string]string{
 
 const needsRefusal = "it needs a gate or sudo that refuses; TestAMonitorSaysOnceThatItIsRefused has both"
 
-const needsFurtherFilesystem = "it needs stacks on a further filesystem; the tests in stackmounts_test.go have them"
+const needsBusyBoxDocker = "it needs a search that BusyBox rejects; TestAMachineWithoutGNUsToolsIsSearchedAllTheSame has one"
 
 const needsDeadShare = "it needs a share that blocks; TestADeadShareHidesOnlyItsDirectory has one"
 

@@ -47,7 +47,7 @@ var beyondReports = slices.Concat(
 	// The backups of a stack's mounts.
 	[]string{"local-files", "storage-files", "backups", "content", "node-proc", "lxc-mountinfo", "backup-logs"},
 	// Rare servers and layouts.
-	[]string{"lxc-compose-mount", "lxc-dhcp-kea", "qemu-busybox-proxy-config"},
+	[]string{"lxc-dhcp-kea", "qemu-busybox-proxy-config"},
 	// What is asked once the usual source has failed.
 	[]string{"lxc-list", "qemu-list", "resources", "corosync", "listeners", "qemu-agent-log", "qemu-processes", "qemu-services", "lxc-docker-groups", "qemu-docker-groups"},
 )
