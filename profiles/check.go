@@ -54,6 +54,8 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 	p.ReservedAddresses = c.reservedAddresses(c.rangeTexts("reserved_addresses", raw.ReservedAddresses), p.PermittedNetworks)
 	p.DHCPRanges = c.dhcpRanges(c.rangeTexts("dhcp_ranges", raw.DHCPRanges), p.PermittedNetworks)
 	p.NoOtherAddresses = c.declaredGuests(raw.NoOtherAddresses)
+	p.CheckedFiles = c.checkedFiles(raw.CheckedFiles)
+	c.list("search_wake", p.SearchWake, checkGuestName)
 	c.probe(p)
 	c.list("registries_exclude", p.RegistriesExclude, checkImagePattern)
 	c.sites(p.Sites)

@@ -107,6 +107,7 @@ type rawProfile struct {
 	Devices           []string `toml:"devices"`
 	Pauses            []string `toml:"pauses"`
 	NoOtherAddresses  []string `toml:"no_other_addresses"`
+	CheckedFiles      []string `toml:"checked_files"`
 	Reminders         *bool    `toml:"reminders"`
 	ConnectTimeout    string   `toml:"connect_timeout"`
 	Deadline          string   `toml:"deadline"`
@@ -147,7 +148,8 @@ var forms = map[string]string{
 	"probe_resolve":        `a domain on the internet, such as "cloudflare.com"`,
 	"probe_exclude":        `a list such as ["wiki.example.com", "*.lab.example.com", "10.0.0.5:8080", "103"]`,
 	"probe_paths":          `a list of sites with paths, such as ["wiki.example.com -> /health"]`,
-	"search_wake":          `a list of VMIDs in quotes, such as ["104", "110"]`,
+	"checked_files":        `a list as init writes it, such as ["104:/mnt/nas 2027-01-31T12:00:00Z"]`,
+	"search_wake":          `a list of guests in quotes, such as ["104", "films"]`,
 	"probe_wake":           `a list of guests in quotes, such as ["104", "films"]`,
 	"devices":              `a list such as ["nas -> tcp://192.168.1.20:2049", "router -> http://192.168.1.1", "dns://192.168.1.2"]`,
 	"sites":                `a list such as ["https://wiki.example.com -> http://103:8080"]`,

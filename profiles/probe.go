@@ -50,12 +50,7 @@ func (c *checker) probe(p *Profile) {
 		}
 		return nil
 	})
-	c.list("probe_wake", p.ProbeWake, func(entry string) error {
-		if !machineShape.MatchString(entry) {
-			return fmt.Errorf("%s is not a VMID or the name of a guest", quoteName(entry))
-		}
-		return nil
-	})
+	c.list("probe_wake", p.ProbeWake, checkGuestName)
 	c.probePaths(p.ProbePaths)
 	if p.Probe && len(p.PermittedNetworks) == 0 && c.err == nil {
 		c.err = c.doc.errorAt(c.at("probe"), `Add the networks of your guests, such as permitted_networks = ["192.168.1.0/24"].`,
@@ -70,4 +65,11 @@ func canonicalAddress(text string) (string, bool) {
 	}
 	a, err := netip.ParseAddr(text)
 	return a.Unmap().String(), err == nil
+}
+
+func checkGuestName(entry string) error {
+	if !machineShape.MatchString(entry) {
+		return fmt.Errorf("%s is not a VMID or the name of a guest", quoteName(entry))
+	}
+	return nil
 }

@@ -46,6 +46,7 @@ type Profile struct {
 	ProbeDomains       []string          `toml:"probe_domains"`        // whose names may be looked up
 	ProbeResolve       string            `toml:"probe_resolve"`        // the outside domain that listed DNS servers must resolve, or ""
 	ProbeExclude       []string          `toml:"probe_exclude"`        // sites, addresses and machines that are never probed
+	CheckedFiles       []CheckedFiles    `toml:"checked_files"`        // Compose files whose unread parts take no port or address
 	SearchWake         []string          `toml:"search_wake"`          // guests whose disks may be woken to read their stacks' files
 	ProbeWake          []string          `toml:"probe_wake"`           // guests that get requests although that may wake their disks
 	ProbeCautious      bool              `toml:"probe_cautious"`       // limits refused requests even from a private address

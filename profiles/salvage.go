@@ -15,7 +15,7 @@ import (
 // dispensable are the keys whose loss never lets pvelens read, probe or reveal more. A mistake in any
 // other key, or an unknown key, may be a limit that the owner meant to set. An entry of probe_paths may be
 // one too, but only for the site that it names.
-var dispensable = []string{"alert_errors", "devices", "dhcp_ranges", "ignore", "no_other_addresses", "pauses", "probe_paths", "probe_resolve", "probe_wake", "reminders", "reserved_addresses", "search_wake", "thresholds"}
+var dispensable = []string{"alert_errors", "checked_files", "devices", "dhcp_ranges", "ignore", "no_other_addresses", "pauses", "probe_paths", "probe_resolve", "probe_wake", "reminders", "reserved_addresses", "search_wake", "thresholds"}
 
 // A looseConfig is a file before any of its values is checked.
 type looseConfig struct {

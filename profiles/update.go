@@ -29,6 +29,7 @@ type Update struct {
 
 	DHCPRanges         []string
 	NoOtherAddresses   []string
+	CheckedFiles       []string
 	AllowLocalCommands bool
 }
 
@@ -52,6 +53,7 @@ func (u Update) assignments() (all []assignment) {
 	add(len(u.Networks) > 0, "permitted_networks", u.Networks)
 	add(len(u.DHCPRanges) > 0, "dhcp_ranges", u.DHCPRanges)
 	add(len(u.NoOtherAddresses) > 0, "no_other_addresses", u.NoOtherAddresses)
+	add(len(u.CheckedFiles) > 0, "checked_files", u.CheckedFiles)
 	add(u.Probe, "probe", u.Probe)
 	add(len(u.ProbeDomains) > 0, "probe_domains", u.ProbeDomains)
 	add(len(u.ProbeExclude) > 0, "probe_exclude", u.ProbeExclude)

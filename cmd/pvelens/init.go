@@ -38,6 +38,7 @@ type initOptions struct {
 	trustCluster bool
 	// stoppedGuests are the values of --no-other-addresses.
 	stoppedGuests []string
+	checkedFiles  []string
 }
 
 func (a *app) initCommand(c *cobra.Command) {
@@ -60,6 +61,7 @@ func (a *app) initCommand(c *cobra.Command) {
 	flags.BoolVar(&o.first.AllowLocalCommands, localCommandsFlag, false, "let ssh_config start programs, as with ProxyCommand or Match exec")
 	flags.StringArrayVar(&o.dhcpRanges, dhcpRangeFlag, nil, "the DHCP `RANGE` of a network, such as 10.0.0.100-199, or NETWORK=none")
 	flags.StringArrayVar(&o.stoppedGuests, noOtherAddressesFlag, nil, "declare that stopped `GUESTS` have no unknown address: VMIDs, names or all")
+	flags.StringArrayVar(&o.checkedFiles, checkedFilesFlag, nil, "declare that the Compose files at `MACHINE:PATH` take no unknown port or address")
 	flags.BoolVar(&o.trustCluster, trustClusterFlag, false, "trust the host keys that a verified node has for the other members")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
 	flags.BoolVar(&o.importMCP, "import", false, "import the profiles of proxmox-mcp")
@@ -92,6 +94,9 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	}
 	if o.stoppedGuests != nil {
 		return a.declareStoppedGuests(c, o)
+	}
+	if o.checkedFiles != nil {
+		return a.declareCheckedFiles(c, o)
 	}
 	monitor, err := a.newMonitorSetup(c, o, path)
 	if err != nil {

@@ -76,7 +76,7 @@ func (a *app) declareStoppedGuests(c *cobra.Command, o initOptions) error {
 	if len(words) == 0 {
 		return usage("--%s needs VMIDs, names or all", noOtherAddressesFlag)
 	}
-	if err := checkDeclaresOnly(c, o); err != nil {
+	if err := checkDeclaresOnly(c, o, noOtherAddressesFlag); err != nil {
 		return err
 	}
 	cfg, err := a.config()
@@ -119,13 +119,14 @@ func (a *app) declareStoppedGuests(c *cobra.Command, o initOptions) error {
 }
 
 // checkDeclaresOnly refuses the hosts and other flags of init, which would have no effect.
-func checkDeclaresOnly(c *cobra.Command, o initOptions) (err error) {
+func checkDeclaresOnly(c *cobra.Command, o initOptions, flag string) (err error) {
 	if len(o.first.Nodes) > 0 {
-		return usage("--%s takes one word, and no host", noOtherAddressesFlag).WithHint("separate the guests with commas, as 104,120")
+		hint := show.Either(flag == noOtherAddressesFlag, "separate the guests with commas, as 104,120", "repeat the flag for each value")
+		return usage("--%s takes one word, and no host", flag).WithHint("%s", hint)
 	}
 	c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed && f.Name != noOtherAddressesFlag {
-			err = usage("--%s cannot be combined with --%s", noOtherAddressesFlag, f.Name).WithHint("run init once for each")
+		if f.Changed && f.Name != flag {
+			err = usage("--%s cannot be combined with --%s", flag, f.Name).WithHint("run init once for each")
 		}
 	})
 	return err

@@ -12,7 +12,13 @@ type UnknownDifference struct {
 
 // NewUnknownDifference takes "" for a cause that is about no file.
 func NewUnknownDifference(cause UnknownCause, file string) *UnknownDifference {
-	return &UnknownDifference{cause, file, cause.reason(show.ID(file))}
+	return &UnknownDifference{cause, file, cause.Reason(show.ID(file))}
+}
+
+// UnknownOnOtherDisk is the case of [UnknownBehindStop] that the profile can change.
+func UnknownOnOtherDisk(mount string) *UnknownDifference {
+	reason := "an input is on " + show.ID(mount) + ", whose disk may be asleep; to read it anyway, add the guest to search_wake in the profile"
+	return &UnknownDifference{UnknownBehindStop, mount, reason}
 }
 
 // A FileVerdict is what a stack's files show besides its differences.
@@ -50,8 +56,8 @@ const (
 	UnknownAfterRun      UnknownCause = "compose_ran_since"
 )
 
-// reason is a clause about the stack.
-func (c UnknownCause) reason(file string) string {
+// Reason is a clause about the stack. It takes the file as it is shown.
+func (c UnknownCause) Reason(file string) string {
 	switch c {
 	case UnknownWithoutFiles:
 		return "no container names a Compose file"
@@ -64,7 +70,7 @@ func (c UnknownCause) reason(file string) string {
 	case UnknownOutsideSearch:
 		return file + " is not named like a YAML or env file, or has a path that the search does not accept"
 	case UnknownBehindStop:
-		return "an input is behind the symlink or mount " + file
+		return "an input is behind " + file + ", a share, mount or symlink that the search does not enter"
 	case UnknownByInputs:
 		return "which further files " + file + " uses could not be read"
 	case UnknownByTime:

@@ -27,7 +27,7 @@ func JudgeOf(s *session.Session) judge.Judge {
 	}
 	j.Now = s.Judged
 	j.AnyNode = func(cluster string) string { return inventory.AnsweringNode(s, cluster) }
-	j.Flags = ProfileFlags(s)
+	j.Flags = s.ProfileFlags()
 	j.ToolCall = ToolCallOf(s)
 	if !s.Profile.Logs.Any() {
 		j.LogAdvice = LogAccessAdvice(logscope.HowToAllow)

@@ -2,7 +2,6 @@ package toolkit
 
 import (
 	"cmp"
-	"slices"
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect/inventory"
@@ -51,25 +50,4 @@ func vmLoginOf(s *session.Session) func(subject string) (string, judge.Login) {
 		}
 		return host.Target.Name, judge.Login{SSH: args, Sudo: host.Target.User != "root" && host.Become == allowlist.Sudo}
 	}
-}
-
-// ProfileFlags returns the flags that select the session's profile in a suggested pvelens
-// command. The only configured profile needs none.
-func ProfileFlags(s *session.Session) []string {
-	if s.Env.Recording != "" {
-		return []string{"--replay", s.Env.Recording}
-	}
-	type key struct{}
-	flags, _ := session.Once(s, key{}, func() ([]string, error) {
-		const demo = "demo"
-		name := s.Profile.Name
-		hasOthers := slices.ContainsFunc(s.Env.ProfileNames(name), func(other string) bool {
-			return other != name && other != demo
-		})
-		if s.Source == demo || (s.Source == "" && hasOthers) {
-			return []string{"--profile", name}, nil
-		}
-		return nil, nil
-	})
-	return flags
 }

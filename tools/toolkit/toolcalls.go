@@ -71,7 +71,7 @@ func ToolCallOf(s *session.Session) func(argv []string) string {
 		return nil
 	}
 	return func(argv []string) string {
-		if flags := ProfileFlags(s); s.Env.Recording == "" { // a server that replays has no other profile
+		if flags := s.ProfileFlags(); s.Env.Recording == "" { // a server that replays has no other profile
 			argv = slices.Concat(argv, flags)
 		}
 		return ToolCall(offered, argv)
@@ -104,5 +104,5 @@ func ObserveCommand(s *session.Session) string {
 
 // CommandLine is a command for the session's profile that can be pasted.
 func CommandLine(s *session.Session, argv ...string) string {
-	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(ProfileFlags(s)...))
+	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(s.ProfileFlags()...))
 }

@@ -53,13 +53,9 @@ func (b *Book) doubtStackFiles(r stackread.Runtime) {
 	if r.Files.IsDenied {
 		b.missWithin(r, stackstate.DockerLANs, "the files in "+r.Name()+": "+stackread.DeniedSearch)
 	}
-	const value = "a fixed address"
-	if doubts := r.Naming.Doubts; doubts.AddressDoubt.Cause != stackstate.NoDoubt {
-		b.missWithin(r, doubts.AddressScope, "a file in "+r.Name()+": "+doubts.AddressDoubt.Text(value, stackstate.UnusedFileRemedy))
-	}
-	for _, stack := range r.Stacks {
-		if cause := stack.AddressDoubt.Cause; cause != stackstate.NoDoubt && cause != stackstate.NoSearch {
-			b.missWithin(r, stack.AddressScope, "stack "+show.ID(stack.Name)+" in "+r.Name()+": "+stack.AddressDoubt.Text(value, stack.Remedy()))
+	for _, c := range r.Concerns(stackstate.Address) {
+		if c.Cause != stackstate.NoSearch {
+			b.missWithin(r, c.Scope, c.Subject()+" in "+r.Name()+": "+r.Explain(b.s, c))
 		}
 	}
 }

@@ -51,6 +51,7 @@ func Of(s *session.Session, places []*docker.DockerPlace, patience composefiles.
 		if f.Files, err = composefiles.Read(s, p, patience); f.IsWhole {
 			docker.RememberStackFiles(s, p, f.Checked())
 		}
+		f.SparedDisks = composefiles.SparedDisks(s, p, f.Files.Search)
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
 		stacks := f.Stacks()
 		return Runtime{p, stacks, isSearched, err, f.Naming(stacks), f.Files.Search}
@@ -58,7 +59,7 @@ func Of(s *session.Session, places []*docker.DockerPlace, patience composefiles.
 }
 
 func remembered(s *session.Session, p *docker.DockerPlace) stackstate.Facts {
-	f := stackstate.Facts{Containers: p.Containers, IsWhole: p.ListsDocker() && p.Place.Status == model.PlaceOK, Now: s.Begun}
+	f := stackstate.Facts{Containers: p.Containers, IsWhole: p.ListsDocker() && p.Place.Status == model.PlaceOK, Now: s.Begun, Checks: checksOf(s, p)}
 	if f.IsWhole {
 		f.Seen = docker.LoadSeenStacks(s, p)
 	}

@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"pvelens/tools/model"
-	"pvelens/tools/model/dataloss"
 	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
+
+// A stack's containers show which ports and addresses it has. Its files show which it will take at the next
+// "compose up". A doubt arises where the files may say more than the containers, and could not be read in full.
 
 // Doubts say why a stack may take a port or an address that no file was seen to name.
 type Doubts struct {
@@ -30,7 +32,8 @@ func (d Doubts) with(other Doubts) Doubts {
 // A Doubt is none if it has no cause.
 type Doubt struct {
 	Cause DoubtCause
-	File  string
+	// File is the one that was not read in full, or the symlink or mount point before it.
+	File string
 }
 
 // A DoubtCause is the kind of a [Doubt].
@@ -42,6 +45,7 @@ const (
 	NoSearch
 	FileOutsideSearch
 	FileBehindStop
+	FileOnOtherDisk
 	InputsNotRead
 	LinkNotRead
 	NoFilter
@@ -63,105 +67,143 @@ const (
 	AnyNetwork
 )
 
-// Text says what was not read and how to change that. It takes "a port" or "an address", and [Stack.Remedy].
-func (d Doubt) Text(value, remedy string) string {
-	file, orRemedy := show.ID(d.File), show.If(remedy != "", ", or "+remedy)
-	switch d.Cause {
-	case NoSearch:
-		return file + " was not read, as only the files of root's Docker are; check it yourself"
-	case FileOutsideSearch:
-		return file + " is not searched; move it to a place that is, such as /opt"
-	case FileBehindStop:
-		return "an input is behind the symlink or mount " + file + "; start the stack from a directory that is searched"
-	case InputsNotRead:
-		return "which further files " + file + " uses could not be read; name them by plain paths"
-	case LinkNotRead:
-		return file + " is a symlink to a file that is not searched; replace it with a copy, or link to a YAML or .env file in a place such as /opt"
-	case NoFilter:
-		return file + " may have " + value + ", and the machine's grep cannot filter it; install GNU grep"
-	case FileNotFiltered:
-		return file + " may have " + value + ", and could not be filtered; indent it by two spaces and keep to Compose's sections" + orRemedy
-	case UsesHostNetwork:
-		return "it was taken down, and uses the host's network; " + removedRemedy
-	}
-	return file + " has " + value + " whose value could not be read; write it out" + orRemedy
+// A Value is a kind of thing that files take from their machine or its network.
+type Value string
+
+// The kinds, as they stand in a sentence.
+const (
+	Port    Value = "a port"
+	Address Value = "a fixed address"
+)
+
+// coverage says how far a file's values of one kind were read.
+func (in input) coverage(v Value) stackfiles.Coverage {
+	return show.Either(v == Port, in.Ports.Coverage, in.Addresses.Coverage)
 }
 
-const removedRemedy = "bring the stack up, or move its files"
+func (in input) hasValues(v Value) bool {
+	return show.Either(v == Port, len(in.Ports.Values), len(in.Addresses.Values)) > 0
+}
 
-// Remedy is the step that settles a doubt without an edit, or "".
-func (s Stack) Remedy() string {
-	if s.Removal != nil {
-		return show.Either(s.outlastsUp, "move its files", removedRemedy)
+// isOutOfReach reports whether a file may exist, but was not found.
+func (in input) isOutOfReach() bool { return in.gap != "" && in.gap != model.UnknownByMissingFile }
+
+// A standing says how far a stack's containers, present or remembered, still speak for its files.
+type standing struct {
+	// isEdited is set if an input may be newer than a container.
+	isEdited bool
+	// hasIdlePort is set if a service that may never have had a container has a port that was not read, and
+	// hasIdleAddress likewise.
+	hasIdlePort, hasIdleAddress bool
+	hasFixedAddress             bool
+}
+
+// withIdleServices notes the unread values of the services for which hasRun is false.
+func (st standing) withIdleServices(inputs []input, hasRun func(service string) bool) standing {
+	for _, in := range show.Only(inputs, func(in input) bool { return in.role == ofServices && !in.isGuess }) {
+		if hasUnknownServices := !in.IsCompose.Value && in.NamesProfiles; hasUnknownServices {
+			st.hasIdlePort, st.hasIdleAddress = true, true
+		}
+		for _, s := range show.Only(in.Services.Value, func(s stackfiles.Service) bool { return !hasRun(s.Name) }) {
+			st.hasIdlePort = st.hasIdlePort || !s.Ports.IsKnown
+			st.hasIdleAddress = st.hasIdleAddress || !s.Addresses.IsKnown
+		}
 	}
-	if s.outlastsUp {
-		return ""
-	}
-	return dataloss.Of(s.Members, nil).GuardClause("recreate all the stack's services")
+	return st
 }
 
 // doubt takes containers with the same directory. The files in another machine's Portainer change only when it deploys them.
 func (c *comparison) doubt(inputs []input, beside []model.Container, isEdited bool) {
-	if c.inputs = append(c.inputs, inputs...); beside[0].HasManagerPaths {
+	c.inputs = append(c.inputs, inputs...)
+	if beside[0].HasManagerPaths {
 		return
 	}
 	hasFixedAddress := slices.ContainsFunc(beside, func(m model.Container) bool { return m.Told != nil && memberOf(m).Addresses != nil })
-	idle := idleValues(inputs, func(service string) bool { return c.containersOf(service) != nil })
-	c.Doubts = c.Doubts.with(c.doubtsAbout(inputs, isEdited, idle, hasFixedAddress))
+	hasRun := func(service string) bool { return c.containersOf(service) != nil }
+	st := standing{isEdited: isEdited, hasFixedAddress: hasFixedAddress}.withIdleServices(inputs, hasRun)
+	c.Doubts = c.Doubts.with(c.doubtsAbout(inputs, st))
 }
 
-// An idleness says which kinds of value are unread in a service that may never have had a container.
-type idleness struct{ ports, addresses bool }
+// doubtsAbout applies three rules to the inputs of a stack.
+func (f Facts) doubtsAbout(inputs []input, st standing) Doubts {
+	inputs = f.withChecks(inputs)
+	lacksVariables := slices.ContainsFunc(inputs, func(in input) bool { return in.role == ofVariables && in.isOutOfReach() && !in.isChecked })
+	d := Doubts{AddressScope: DockerLANs, outlastsUp: lacksVariables || st.hasIdlePort || st.hasIdleAddress}
 
-func idleValues(inputs []input, hasRun func(service string) bool) (idle idleness) {
-	for _, in := range show.Only(inputs, func(in input) bool { return in.role == ofServices && !in.isGuess }) {
-		if !in.IsCompose.Value && in.NamesProfiles {
-			return idleness{true, true}
-		}
-		for _, s := range show.Only(in.Services.Value, func(s stackfiles.Service) bool { return !hasRun(s.Name) }) {
-			idle = idleness{idle.ports || !s.Ports.IsKnown, idle.addresses || !s.Addresses.IsKnown}
-		}
+	// 1. A Compose file that is out of reach may have gained a port at any time. Few files have a fixed address, so
+	// that takes a further reason.
+	unreached := model.Find(inputs, func(in input) bool { return in.isCompose() && in.isOutOfReach() && !in.isChecked })
+	if unreached != nil {
+		d.PortDoubt = f.doubtAboutFile(*unreached)
 	}
-	return idle
-}
-
-// doubtsAbout finds doubts where the inputs may say more than any container has shown. A Compose file or a file of
-// variables that is out of reach may have been edited at any time.
-// Few files have a fixed address, so that casts doubt on addresses only if the stack has one.
-func (f Facts) doubtsAbout(inputs []input, isEdited bool, idle idleness, hasFixedAddress bool) (d Doubts) {
-	d.AddressScope = DockerLANs
-	if d.PortDoubt = f.unreached(inputs); isEdited || idle.addresses || hasFixedAddress {
+	if st.isEdited || st.hasIdleAddress || st.hasFixedAddress {
 		d.AddressDoubt = d.PortDoubt
 	}
-	isOutOfReach := slices.ContainsFunc(inputs, func(in input) bool {
-		return in.role == ofVariables && in.gap != "" && in.gap != model.UnknownByMissingFile
-	})
-	d.outlastsUp = isOutOfReach || idle != idleness{}
-	if isEdited || isOutOfReach || idle.ports {
-		d.PortDoubt = cmp.Or(d.PortDoubt, f.uncovered(inputs, func(in input) (stackfiles.Coverage, int) { return in.Ports.Coverage, len(in.Ports.Values) }))
+
+	// 2. Where the containers may be out of date, every value in the files must have been read.
+	mayDiffer := st.isEdited || lacksVariables
+	if mayDiffer || st.hasIdlePort {
+		d.PortDoubt = cmp.Or(d.PortDoubt, f.unreadValue(inputs, Port))
 	}
-	if !isEdited && !isOutOfReach && !idle.addresses {
+	if !mayDiffer && !st.hasIdleAddress {
 		return d
 	}
-	d.AddressDoubt = cmp.Or(d.AddressDoubt, f.uncovered(inputs, func(in input) (stackfiles.Coverage, int) { return in.Addresses.Coverage, len(in.Addresses.Values) }))
+	d.AddressDoubt = cmp.Or(d.AddressDoubt, f.unreadValue(inputs, Address))
+
+	// 3. An address in a variable decides the scope. Only a private one leaves an env file, so a public one may be
+	// there although all else was read. If the files define a network, an unread one may be in any.
 	withVariable := model.Find(inputs, func(in input) bool {
-		return in.isCompose() && in.gap == "" && in.Addresses.Coverage < stackfiles.Literal
+		return in.isCompose() && in.gap == "" && in.Addresses.Coverage < stackfiles.Literal && !in.isChecked
 	})
 	switch {
-	case d.AddressDoubt.Cause == NoDoubt && withVariable != nil:
+	case withVariable == nil:
+	case d.AddressDoubt.Cause == NoDoubt:
 		d.AddressDoubt, d.AddressScope = Doubt{ValueNotRead, withVariable.Path}, PublicLANs
-	case withVariable != nil && slices.ContainsFunc(inputs, func(in input) bool { return in.DefinesLAN }):
+	case definesLAN(inputs):
 		d.AddressScope = AnyNetwork
 	}
 	return d
 }
 
-// unreached returns the doubt about a Compose file that may exist, but was not found.
-func (f Facts) unreached(inputs []input) Doubt {
-	for _, in := range inputs {
-		if in.isCompose() && in.gap != "" && in.gap != model.UnknownByMissingFile {
-			return f.doubtAboutFile(in)
+func definesLAN(inputs []input) bool {
+	return slices.ContainsFunc(inputs, func(in input) bool { return in.DefinesLAN })
+}
+
+// unreadValue returns the doubt about one kind of value in the Compose files that were found.
+func (f Facts) unreadValue(inputs []input, v Value) Doubt {
+	files := show.Only(inputs, func(in input) bool { return in.isCompose() && in.gap == "" && !in.isChecked })
+	if len(files) == 0 {
+		return Doubt{}
+	}
+	worst := slices.MinFunc(files, func(a, b input) int { return cmp.Compare(a.coverage(v), b.coverage(v)) })
+	if worst.coverage(v) == stackfiles.Literal {
+		return Doubt{}
+	}
+	if doubt := f.unreadIn(worst, v); doubt.Cause != NoDoubt {
+		return doubt
+	}
+
+	// What remains are variables whose values were read, if the env files were.
+	isSet := false
+	for _, env := range show.Only(inputs, func(in input) bool { return in.role == ofVariables && in.gap != model.UnknownByMissingFile }) {
+		if doubt := f.unreadIn(env, v); doubt.Cause != NoDoubt && !env.isChecked {
+			return doubt
 		}
+		isSet = isSet || env.hasValues(v) || env.isChecked
+	}
+	if isSetElsewhere := worst.coverage(v) == stackfiles.NeedsEnv && !isSet; isSetElsewhere { // by a shell or a manager
+		return Doubt{ValueNotRead, worst.Path}
+	}
+	return Doubt{}
+}
+
+// unreadIn returns the doubt about a file that was not filtered, or that has a value in an unknown form.
+func (f Facts) unreadIn(in input, v Value) Doubt {
+	switch in.coverage(v) {
+	case stackfiles.Unfiltered:
+		return f.doubtAboutFile(in)
+	case stackfiles.PartlyRead:
+		return Doubt{ValueNotRead, in.Path}
 	}
 	return Doubt{}
 }
@@ -169,6 +211,8 @@ func (f Facts) unreached(inputs []input) Doubt {
 // doubtAboutFile takes an input that was not found or not filtered.
 func (f Facts) doubtAboutFile(in input) Doubt {
 	switch {
+	case in.gap == model.UnknownBehindStop && f.isOnOtherDisk(in.Path):
+		return Doubt{FileOnOtherDisk, f.Files.StopBefore(in.Path)}
 	case in.gap == model.UnknownBehindStop:
 		return Doubt{FileBehindStop, f.Files.StopBefore(in.Path)}
 	case in.gap == model.UnknownOutsideSearch:
@@ -179,40 +223,16 @@ func (f Facts) doubtAboutFile(in input) Doubt {
 		return Doubt{NoFilter, in.Path}
 	case in.isUnreadLink():
 		return Doubt{LinkNotRead, in.Path}
+	case in.IsEnv:
+		return Doubt{FileOutsideSearch, in.Path}
 	case in.gap == model.UnknownByInputs:
 		return Doubt{InputsNotRead, in.Path}
 	}
 	return Doubt{FileNotFiltered, in.Path}
 }
 
-// uncovered returns the doubt about one kind of value. mentions gives an input's coverage of it, and how many it names.
-func (f Facts) uncovered(inputs []input, mentions func(input) (stackfiles.Coverage, int)) Doubt {
-	least, leastIn := stackfiles.Literal, input{}
-	for _, in := range inputs {
-		if coverage, _ := mentions(in); in.isCompose() && in.gap == "" && coverage < least {
-			least, leastIn = coverage, in
-		}
-	}
-	switch least {
-	case stackfiles.Literal:
-		return Doubt{}
-	case stackfiles.Unfiltered:
-		return f.doubtAboutFile(leastIn)
-	case stackfiles.PartlyRead:
-		return Doubt{ValueNotRead, leastIn.Path}
-	}
-	values := 0
-	for _, in := range show.Only(inputs, func(in input) bool { return in.role == ofVariables && in.gap != model.UnknownByMissingFile }) {
-		coverage, count := mentions(in)
-		switch values += count; coverage {
-		case stackfiles.Unfiltered:
-			return f.doubtAboutFile(in)
-		case stackfiles.PartlyRead:
-			return Doubt{ValueNotRead, in.Path}
-		}
-	}
-	if least == stackfiles.NeedsEnv && values == 0 { // so a shell or a manager sets it
-		return Doubt{ValueNotRead, leastIn.Path}
-	}
-	return Doubt{}
+// isOnOtherDisk reports whether only the rule to wake no disk has kept the search from a file.
+func (f Facts) isOnOtherDisk(file string) bool {
+	disk := f.Files.DiskOf(f.Files.RealPath(file))
+	return disk != "" && slices.Contains(f.SparedDisks, disk)
 }

@@ -77,6 +77,15 @@ func TestOnlyWhatCouldClashIsADoubt(t *testing.T) {
 	}
 }
 
+// ofUnused joins the doubts about the files that never ran.
+func ofUnused(f Facts) Doubts {
+	all := Doubts{AddressScope: DockerLANs}
+	for _, d := range f.Naming(f.Stacks()).Doubts {
+		all = all.with(d)
+	}
+	return all
+}
+
 func TestOnlyEnvFilesOfComposeCount(t *testing.T) {
 	m := newUsualShop()
 	m.write("/root/example/compose.yaml").References = []stackfiles.Reference{{Kind: stackfiles.EnvFile, Path: "../site.env"}}
@@ -96,12 +105,12 @@ func TestAFileOfNoStackIsADoubtOnlyWithoutAFilter(t *testing.T) {
 	for _, lacksFilter := range []bool{false, true} {
 		m := newShop()
 		m.files.LacksFilter, m.file(shopFile).Ports.Coverage = lacksFilter, stackfiles.Unfiltered
-		if f := m.facts(); f.Naming(f.Stacks()).PortDoubt != (Doubt{}) {
+		if f := m.facts(); ofUnused(f).PortDoubt != (Doubt{}) {
 			t.Error("a running stack that was not edited casts doubt")
 		}
 		m.write(exampleFile).Ports.Coverage = stackfiles.Unfiltered
 		f := m.facts()
-		if d := f.Naming(f.Stacks()).Doubts; (d.PortDoubt == Doubt{NoFilter, exampleFile}) != lacksFilter || d.AddressDoubt != (Doubt{}) {
+		if d := ofUnused(f); (d.PortDoubt == Doubt{NoFilter, exampleFile}) != lacksFilter || d.AddressDoubt != (Doubt{}) {
 			t.Errorf("%+v", d)
 		}
 	}
@@ -127,7 +136,7 @@ func TestAnUnreadValueOfAFileThatNeverRan(t *testing.T) {
 		own.Ports.Coverage, own.Addresses.Coverage = c.ports, c.addresses
 		m.put(c.env).Ports.Coverage = c.inEnv
 		f := m.facts()
-		if d := f.Naming(f.Stacks()).Doubts; d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt || d.AddressScope != DockerLANs {
+		if d := ofUnused(f); d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt || d.AddressScope != DockerLANs {
 			t.Errorf("%s: %+v", name, d)
 		}
 	}
@@ -152,8 +161,8 @@ func TestAFileThatNeverRanMayGetItsPortFromAnotherEnvFile(t *testing.T) {
 			f := m.facts()
 			n := f.Naming(f.Stacks())
 			isCounted := slices.ContainsFunc(n.Files, func(f stackfiles.File) bool { return f.Path == env })
-			if isCounted != c.isCounted || (n.PortDoubt.File == file) != (c.castsDoubt && !hasDefault) {
-				t.Errorf("%s, with a default: %t; counted: %t, %+v", env, hasDefault, isCounted, n.PortDoubt)
+			if isCounted != c.isCounted || (ofUnused(f).PortDoubt.File == file) != (c.castsDoubt && !hasDefault) {
+				t.Errorf("%s, with a default: %t; counted: %t, %+v", env, hasDefault, isCounted, ofUnused(f).PortDoubt)
 			}
 		}
 	}
@@ -163,7 +172,7 @@ func TestRecreatingIsAdvisedOnlyWhereItHelps(t *testing.T) {
 	for _, coverage := range []stackfiles.Coverage{stackfiles.PartlyRead, stackfiles.Unfiltered} {
 		m := newUsualShop()
 		m.file(shopFile).Ports.Coverage, m.file(shopFile).ModifiedAt = coverage, edited
-		advice := func() string { return m.shop().PortDoubt.Text("a port", m.shop().Remedy()) }
+		advice := func() string { return portConcerns(m.facts())[0] }
 		if !strings.Contains(advice(), "recreate") {
 			t.Errorf("after an edit: %s", advice())
 		}
@@ -200,7 +209,7 @@ func TestAnUnreadSymlinkOfAFileThatNeverRan(t *testing.T) {
 		own.Ports.Coverage, own.Addresses.Coverage = c.ports, c.addresses
 		link(m, c.link)
 		f := m.facts()
-		if d := f.Naming(f.Stacks()).Doubts; d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt {
+		if d := ofUnused(f); d.PortDoubt != c.want.PortDoubt || d.AddressDoubt != c.want.AddressDoubt {
 			t.Errorf("%s: %+v", name, d)
 		}
 	}

@@ -23,6 +23,8 @@ type input struct {
 	isGuess bool
 	// isOptional is set if Compose does without it.
 	isOptional bool
+	// isChecked is set if the owner has declared that what was not read of it takes nothing.
+	isChecked bool
 	// touch is set if it may have been replaced, whatever its modification time says.
 	touch stackfiles.Change
 }

@@ -1,6 +1,7 @@
 package stackstate
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -14,13 +15,9 @@ import (
 type Naming struct {
 	// Files are the Compose files, and the env files that are beside or above one, or among a stack's inputs.
 	Files []stackfiles.File
-	// Doubts are about a file of no known stack that the machine cannot filter, or whose values are behind a symlink
-	// or in variables that were not read.
-	Doubts
+	// Doubts has those of each file that belongs to no known stack, and may take a value that was not read.
+	Doubts []Doubts
 }
-
-// UnusedFileRemedy settles the doubts of a [Naming] without an edit.
-const UnusedFileRemedy = "move the unused Compose file away"
 
 // Naming takes the result of [Facts.Stacks].
 func (f Facts) Naming(stacks []Stack) Naming {
@@ -30,29 +27,83 @@ func (f Facts) Naming(stacks []Stack) Naming {
 			isInput[f.Files.RealPath(in.Path)] = true
 		}
 	}
-	n := Naming{Files: f.namingFiles(isInput), Doubts: Doubts{AddressScope: DockerLANs}}
-	hasUnreadLink := !f.Files.LacksFilter && slices.ContainsFunc(f.Files.Files, func(file stackfiles.File) bool { return input{File: file}.isUnreadLink() })
-	hasUnreadValue := slices.ContainsFunc(f.Files.Files, func(file stackfiles.File) bool {
-		return file.Ports.Coverage == stackfiles.PartlyRead || file.Addresses.Coverage == stackfiles.PartlyRead
-	})
+	n := Naming{Files: f.namingFiles(isInput)}
+	if !slices.ContainsFunc(f.Files.Files, f.mayHideValues) { // as on most machines
+		return n
+	}
 	envFiles := f.envFilesByDirectory()
 	for _, file := range f.Files.Files {
-		if isInput[file.Path] {
+		mayStartStack := isComposeFile(file) || slices.Contains(defaultNames, path.Base(file.Path))
+		if isInput[file.Path] || !mayStartStack {
 			continue
 		}
-		mayStartStack := isComposeFile(file) || slices.Contains(defaultNames, path.Base(file.Path))
-		if mayStartStack && (hasUnreadLink || hasUnreadValue) {
-			inputs := f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil)
-			if hasUnreadLink {
-				n.Doubts = n.Doubts.with(doubtsAboutLinks(inputs))
-			}
-			n.Doubts = n.Doubts.with(doubtsAboutVariables(append(inputs, envFiles.around(file, inputs)...)))
-		}
-		if f.Files.LacksFilter && file.HasServices {
-			n.doubtUnfiltered(file)
+		if d := f.doubtsAboutUnused(file, envFiles); d.PortDoubt.Cause != NoDoubt || d.AddressDoubt.Cause != NoDoubt {
+			n.Doubts = append(n.Doubts, d)
 		}
 	}
 	return n
+}
+
+func (f Facts) mayHideValues(file stackfiles.File) bool {
+	in := input{File: file}
+	return f.Files.LacksFilter || in.isUnreadLink() || in.coverage(Port) == stackfiles.PartlyRead || in.coverage(Address) == stackfiles.PartlyRead
+}
+
+// doubtsAboutUnused takes a Compose file that never ran. Most are examples, so it is in doubt only if it seems ready to run.
+func (f Facts) doubtsAboutUnused(file stackfiles.File, all envFiles) Doubts {
+	own := f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil)
+	inputs := f.withChecks(append(own, all.around(file, own)...))
+	doubtAbout := func(v Value) Doubt {
+		if f.Files.LacksFilter {
+			return unfiltered(inputs[0], v)
+		}
+		return cmp.Or(unreadLink(inputs[:len(own)], v), unreadVariable(inputs, v))
+	}
+	return Doubts{PortDoubt: doubtAbout(Port), AddressDoubt: doubtAbout(Address), AddressScope: show.Either(definesLAN(inputs), AnyNetwork, DockerLANs)}
+}
+
+// unfiltered takes a file on a machine whose grep shows only that it has a key for such a value.
+func unfiltered(in input, v Value) Doubt {
+	if in.HasServices && in.coverage(v) == stackfiles.Unfiltered && !in.isChecked {
+		return Doubt{NoFilter, in.Path}
+	}
+	return Doubt{}
+}
+
+// unreadLink finds a symlink that hides the values of a project. Few files have a fixed address, so a hidden Compose
+// file casts no doubt on addresses.
+func unreadLink(inputs []input, v Value) Doubt {
+	usesVariables := slices.ContainsFunc(inputs, func(in input) bool { return in.isCompose() && in.IsScanned && in.coverage(v) < stackfiles.Literal })
+	link := model.Find(inputs, func(in input) bool {
+		hidesValues := in.isCompose() && v == Port || in.role == ofVariables && usesVariables
+		return in.isUnreadLink() && hidesValues && !in.isChecked
+	})
+	if link == nil {
+		return Doubt{}
+	}
+	return Doubt{LinkNotRead, link.Path}
+}
+
+// unreadVariable finds a variable that an env file may set, and whose value never leaves the machine. Without an env
+// file, as in most examples, only the defaults have values, and those were read.
+func unreadVariable(inputs []input, v Value) Doubt {
+	inputs = show.Only(inputs, func(in input) bool { return in.IsScanned })
+	files, envFiles := show.Only(inputs, input.isCompose), show.Only(inputs, func(in input) bool { return in.role == ofVariables })
+	if len(envFiles) == 0 {
+		return Doubt{}
+	}
+	isPartlyRead := func(in input) bool { return in.coverage(v) == stackfiles.PartlyRead && !in.isChecked }
+	usesVariables := slices.ContainsFunc(files, func(in input) bool {
+		return in.coverage(v) == stackfiles.NeedsEnv || in.coverage(v) == stackfiles.HasDefaults
+	})
+	unread := model.Find(files, isPartlyRead)
+	if unread == nil && usesVariables {
+		unread = model.Find(envFiles, isPartlyRead)
+	}
+	if unread == nil {
+		return Doubt{}
+	}
+	return Doubt{ValueNotRead, unread.Path}
 }
 
 // namingFiles returns all YAML files, and the env files that may give a Compose file its values.
@@ -72,19 +123,6 @@ func (f Facts) namingFiles(isInput map[string]bool) []stackfiles.File {
 		mayBeUsed := isAboveCompose[path.Dir(file.Path)] || isReferred[file.Path] || isInput[file.Path]
 		return !file.IsEnv || mayBeUsed
 	})
-}
-
-// doubtUnfiltered takes a Compose file on a machine whose grep cannot filter it.
-func (n *Naming) doubtUnfiltered(file stackfiles.File) {
-	if file.Ports.Coverage == stackfiles.Unfiltered {
-		n.PortDoubt = Doubt{NoFilter, file.Path}
-	}
-	if file.Addresses.Coverage == stackfiles.Unfiltered {
-		n.AddressDoubt = Doubt{NoFilter, file.Path}
-		if file.DefinesLAN {
-			n.AddressScope = AnyNetwork
-		}
-	}
 }
 
 // directoriesAbove begins with the file's own.
@@ -129,57 +167,4 @@ func isComposeFile(file stackfiles.File) bool { return file.HasServices || hasIn
 
 func hasInclude(file stackfiles.File) bool {
 	return slices.ContainsFunc(file.References, func(r stackfiles.Reference) bool { return r.Kind == stackfiles.Included })
-}
-
-// doubtsAboutLinks takes the inputs of a file that never ran. Few files have a fixed address, so an unread Compose
-// file casts no doubt on addresses.
-func doubtsAboutLinks(inputs []input) (d Doubts) {
-	d.AddressScope = DockerLANs
-	if link := model.Find(inputs, func(in input) bool { return in.isCompose() && in.isUnreadLink() }); link != nil {
-		d.PortDoubt = Doubt{LinkNotRead, link.Path}
-	}
-	link := model.Find(inputs, func(in input) bool { return in.role == ofVariables && in.isUnreadLink() })
-	if link == nil {
-		return d
-	}
-	for _, in := range show.Only(inputs, func(in input) bool { return in.isCompose() && in.IsScanned }) {
-		if in.Ports.Coverage < stackfiles.Literal {
-			d.PortDoubt = Doubt{LinkNotRead, link.Path}
-		}
-		if in.Addresses.Coverage < stackfiles.Literal {
-			d.AddressDoubt = Doubt{LinkNotRead, link.Path}
-		}
-		if in.DefinesLAN {
-			d.AddressScope = AnyNetwork
-		}
-	}
-	return d
-}
-
-// doubtsAboutVariables takes the inputs of a file that never ran. Without a file of variables, as in most examples,
-// only its defaults have values, and those were read.
-func doubtsAboutVariables(inputs []input) (d Doubts) {
-	inputs = show.Only(inputs, func(in input) bool { return in.IsScanned })
-	files, variables := show.Only(inputs, input.isCompose), show.Only(inputs, func(in input) bool { return in.role == ofVariables })
-	if len(variables) == 0 {
-		return d
-	}
-	unread := func(coverage func(input) stackfiles.Coverage) Doubt {
-		isPartlyRead := func(in input) bool { return coverage(in) == stackfiles.PartlyRead }
-		hasVariable := func(in input) bool {
-			return coverage(in) == stackfiles.NeedsEnv || coverage(in) == stackfiles.HasDefaults
-		}
-		in := model.Find(files, isPartlyRead)
-		if in == nil && slices.ContainsFunc(files, hasVariable) {
-			in = model.Find(variables, isPartlyRead)
-		}
-		if in == nil {
-			return Doubt{}
-		}
-		return Doubt{ValueNotRead, in.Path}
-	}
-	d.PortDoubt = unread(func(in input) stackfiles.Coverage { return in.Ports.Coverage })
-	d.AddressDoubt = unread(func(in input) stackfiles.Coverage { return in.Addresses.Coverage })
-	d.AddressScope = show.Either(slices.ContainsFunc(files, func(in input) bool { return in.DefinesLAN }), AnyNetwork, DockerLANs)
-	return d
 }

@@ -231,14 +231,15 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	hasService := func(name string) bool {
 		return seen.Members == nil || slices.ContainsFunc(seen.Members, func(m Member) bool { return m.Service == name })
 	}
-	isEdited := seen.Members == nil || lastEdit(inputs).After(seen.AppliedAt)
+	st := standing{isEdited: seen.Members == nil || lastEdit(inputs).After(seen.AppliedAt), hasFixedAddress: len(s.Addresses) > 0}
 	s.inputs = inputs
-	s.Doubts = f.doubtsAbout(inputs, isEdited, idleValues(inputs, hasService), len(s.Addresses) > 0)
+	s.Doubts = f.doubtsAbout(inputs, st.withIdleServices(inputs, hasService))
 	if s.AddressDoubt.Cause == ValueNotRead && s.AddressScope == DockerLANs { // its network may have gone with it
 		s.AddressScope = AnyNetwork
 	}
-	if usesHost {
-		s.PortDoubt = Doubt{Cause: UsesHostNetwork}
+	main := f.withChecks(append(slices.Clip(inputs), input{File: stackfiles.File{Path: seen.Directory}}))[0] // it may have named no file
+	if usesHost && !main.isChecked {
+		s.PortDoubt = Doubt{UsesHostNetwork, main.Path}
 	}
 	s.Removal.Images = s.Images
 	return s

@@ -29,6 +29,9 @@ type Facts struct {
 	Files   stackfiles.Machine
 	Seen    []Seen
 	Now     time.Time
+	// SparedDisks are the mount points at which no search has started, because that could wake a disk.
+	SparedDisks []string
+	Checks      []Check
 
 	images map[imagetags.Reference]bool // an index of those in Files, for [Facts.Removed]
 }

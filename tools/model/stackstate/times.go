@@ -1,6 +1,7 @@
 package stackstate
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -78,6 +79,8 @@ func (c *comparison) compareTime(in input, newest model.Container) bool {
 	switch {
 	case in.gap == model.UnknownWithoutSearch:
 		c.unknown(in.gap, "")
+	case in.gap == model.UnknownBehindStop && c.isOnOtherDisk(in.Path):
+		c.Unknown = cmp.Or(c.Unknown, model.UnknownOnOtherDisk(c.Files.StopBefore(in.Path)))
 	case in.gap == model.UnknownBehindStop:
 		c.unknown(in.gap, c.Files.StopBefore(in.Path))
 	case in.gap != "":

@@ -9,7 +9,6 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools/collect/addressbook"
-	"pvelens/tools/desktop"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/session"
@@ -79,17 +78,8 @@ func adviceFor(s *session.Session, b *addressbook.Book, c judge.AddressCheck) (a
 	return advice
 }
 
-// initCommand returns the command that changes the session's profile.
-func initCommand(s *session.Session, flags string) string {
-	line := "pvelens init " + flags
-	if s.Source != "" { // init changes neither the demo nor a recording
-		return line
-	}
-	return show.Join(" ", line, desktop.Current.Line(toolkit.ProfileFlags(s)...))
-}
-
 func (a *AddressAdvice) askForRange(s *session.Session, b *addressbook.Book, address netip.Addr) {
-	command := func(value string) string { return initCommand(s, "--dhcp-range "+value) }
+	command := func(value string) string { return s.InitCommand("--dhcp-range " + value) }
 	example, declare := b.ExampleRange(address), command("FIRST-LAST")
 	next := step{"Look up the DHCP range, such as " + example + ", and declare it:", []string{declare}}
 	a.DHCPNote = "DHCP may assign this address. Look up the range in your router or server, and declare it with `" + declare + "`."
@@ -124,7 +114,7 @@ func (a *AddressAdvice) offerDeclaration(s *session.Session, b *addressbook.Book
 		a.StoppedGuests = describeKnownAddresses(guests)
 	}
 	a.StoppedGuestsNote = condition + " no address beyond those that pvelens knows, run:"
-	a.DeclarationCommand = initCommand(s, "--no-other-addresses "+selectionOf(guests))
+	a.DeclarationCommand = s.InitCommand("--no-other-addresses " + selectionOf(guests))
 	a.steps = append(a.steps, step{a.StoppedGuestsNote, []string{a.DeclarationCommand}})
 	a.offerProfileLine(s, b, addressbook.Declare(b.Declared, guests), isOnlyDoubt)
 }

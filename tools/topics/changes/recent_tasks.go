@@ -193,7 +193,7 @@ var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and fail
 			return nil, err
 		}
 		inv := hosts.Inv
-		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.Logs().AllowAny() == nil, flags: toolkit.ProfileFlags(s)}
+		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.Logs().AllowAny() == nil, flags: s.ProfileFlags()}
 		out.labels = judge.GuestLabels(toolkit.InventoryGuests(inventory.Last(s)))
 		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
 			return out, out.ofBackupServers(s, hosts, in, since)

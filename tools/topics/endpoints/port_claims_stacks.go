@@ -13,7 +13,6 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/session"
-	"pvelens/tools/show"
 )
 
 // claimsOfStacks takes the runtimes of one machine. doubts are the stacks that may claim further ports.
@@ -23,24 +22,20 @@ func claimsOfStacks(s *session.Session, h services.Host, places []*docker.Docker
 		for _, stack := range r.Stacks {
 			claims = append(claims, portclaims.OfStack(h, stack)...)
 		}
-		doubts = append(doubts, doubtsAboutFiles(r)...)
+		doubts = append(doubts, doubtsAboutFiles(s, r)...)
 	}
 	return claims, doubts
 }
 
-func doubtsAboutFiles(r stackread.Runtime) (doubts []string) {
+func doubtsAboutFiles(s *session.Session, r stackread.Runtime) (doubts []string) {
 	if r.Files.IsDenied {
 		return []string{"removed stacks and unapplied edits: " + stackread.DeniedSearch}
 	}
 	if r.LacksFiles() {
 		return []string{"removed stacks and unapplied edits: the search for Compose files did not finish; try again"}
 	}
-	const value = "a port"
-	for _, stack := range show.Only(r.Stacks, func(s stackstate.Stack) bool { return s.PortDoubt.Cause != stackstate.NoDoubt }) {
-		doubts = append(doubts, "stack "+show.ID(stack.Name)+": "+stack.PortDoubt.Text(value, stack.Remedy()))
-	}
-	if doubt := r.Naming.PortDoubt; doubt.Cause != stackstate.NoDoubt {
-		doubts = append(doubts, doubt.Text(value, stackstate.UnusedFileRemedy))
+	for _, c := range r.Concerns(stackstate.Port) {
+		doubts = append(doubts, c.Subject()+": "+r.Explain(s, c))
 	}
 	return doubts
 }

@@ -126,7 +126,7 @@ func vmCommand(s *session.Session, entry string) string {
 	}
 	words := []string{"pvelens", "init", "--vm", entry}
 	if s.Source == "" {
-		words = append(words, toolkit.ProfileFlags(s)...)
+		words = append(words, s.ProfileFlags()...)
 	}
 	return strings.Join(words, " ")
 }

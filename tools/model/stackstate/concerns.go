@@ -1,0 +1,121 @@
+package stackstate
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"pvelens/allowlist"
+	"pvelens/tools/model"
+	"pvelens/tools/model/dataloss"
+	"pvelens/tools/show"
+)
+
+// A Concern is one reason for doubt, with all the stacks of a machine that it applies to.
+type Concern struct {
+	Cause DoubtCause
+	Scope Scope
+	// Stacks is nil for files that never ran.
+	Stacks []string
+
+	value Value
+	files []string
+	// remedy is the step that settles it without an edit, or "".
+	remedy string
+}
+
+// Concerns groups the doubts of a machine about one kind of value.
+func Concerns(v Value, stacks []Stack, naming Naming) (all []Concern) {
+	add := func(d Doubts, stack []string, remedy string) {
+		doubt, scope := d.PortDoubt, DockerLANs
+		if v == Address {
+			doubt, scope = d.AddressDoubt, d.AddressScope
+		}
+		if doubt.Cause == NoDoubt {
+			return
+		}
+		isAboutMount := doubt.Cause == FileBehindStop || doubt.Cause == FileOnOtherDisk
+		i := slices.IndexFunc(all, func(c Concern) bool {
+			isAlike := c.Cause == doubt.Cause && c.Scope == scope && (c.Stacks == nil) == (stack == nil)
+			return isAlike && show.Either(isAboutMount, c.files[0] == doubt.File, c.remedy == remedy)
+		})
+		if i < 0 {
+			i, all = len(all), append(all, Concern{Cause: doubt.Cause, Scope: scope, value: v, remedy: remedy})
+		}
+		all[i].Stacks, all[i].files = append(all[i].Stacks, stack...), show.AppendOnce(all[i].files, doubt.File)
+	}
+	for _, s := range stacks {
+		add(s.Doubts, []string{s.Name}, s.remedy())
+	}
+	for _, d := range naming.Doubts {
+		add(d, nil, "")
+	}
+	return all
+}
+
+func (s Stack) remedy() string {
+	switch {
+	case s.outlastsUp:
+		return ""
+	case s.Removal != nil:
+		return "bring the stack up"
+	}
+	return dataloss.Of(s.Members, nil).GuardClause("recreate all the stack's services")
+}
+
+// Subject names the stacks, or says that there are none.
+func (c Concern) Subject() string {
+	if c.Stacks == nil {
+		return show.Either(len(c.files) == 1, "an unused file", "unused files")
+	}
+	return show.Either(len(c.Stacks) == 1, "stack ", "stacks ") + show.Few(show.IDs(c.Stacks))
+}
+
+// Text says what was not read, and how to change that. checkCommand returns the command that declares a path as checked.
+func (c Concern) Text(checkCommand func(path string) string) string {
+	problem, fixes := c.problem()
+	declare := "if you know that it takes no other " + show.Either(c.value == Port, "port", "address") + ", run `" + checkCommand(c.commonPath()) + "`"
+	if fixes == "" {
+		return problem + "; " + declare
+	}
+	return problem + "; " + fixes + "; or, " + declare
+}
+
+func (c Concern) problem() (problem, fixes string) {
+	file, value := show.ID(c.files[0]), string(c.value)
+	if len(c.files) > 1 {
+		file = "each of " + show.Few(show.IDs(c.files))
+	}
+	orRemedy := show.If(c.remedy != "", ", or "+c.remedy)
+	switch c.Cause {
+	case NoSearch:
+		return file + " was not read, as only the files of root's Docker are", ""
+	case FileOutsideSearch:
+		return model.UnknownOutsideSearch.Reason(file), ""
+	case FileBehindStop:
+		return model.UnknownBehindStop.Reason(file), ""
+	case FileOnOtherDisk:
+		return model.UnknownOnOtherDisk(c.files[0]).Reason, ""
+	case InputsNotRead:
+		return "which further files " + file + " uses could not be read", "name them by plain paths"
+	case LinkNotRead:
+		return file + " is a symlink to a file that is on a share, or not named like a YAML or env file", ""
+	case NoFilter:
+		return file + " may have " + value + ", and the machine's grep cannot filter it", "install GNU grep"
+	case FileNotFiltered:
+		return file + " may have " + value + ", and could not be filtered", "indent it by two spaces and keep to Compose's sections" + orRemedy
+	case UsesHostNetwork:
+		return "it was taken down, and uses the host's network", "bring the stack up"
+	}
+	return file + " has " + value + " whose value could not be read", "write it out" + orRemedy
+}
+
+// commonPath returns the longest path that holds all its files, and needs no quotes in a command.
+func (c Concern) commonPath() string {
+	common := path.Join("/", c.files[0])
+	isOutside := func(file string) bool { return !strings.HasPrefix(file+"/", common+"/") }
+	for common != "/" && (slices.ContainsFunc(c.files, isOutside) || !allowlist.IsSteerable(common)) {
+		common = path.Dir(common)
+	}
+	return common
+}
