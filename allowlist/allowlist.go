@@ -390,12 +390,6 @@ var slots = []slot{
 		shape: `etc|opt|srv|home|root|mnt|data|docker|compose|stacks|apps?|usr|lib|var`,
 		rule:  "one of 15 top-level directories, such as etc or opt; its argument may repeat",
 	},
-	{name: "{top}", shape: stackTrees + `|none`, most: 1, rule: "a directory such as opt, or none"},
-	{name: "{parent}", shape: stackTrees + `|none`, most: 1, rule: "as for {top}"},
-	{
-		name: "{mount}", shape: `[A-Za-z0-9][A-Za-z0-9._-]{0,62}`, most: 1,
-		rule: "a letter or digit, then letters, digits, dot, underscore or hyphen, at most 63",
-	},
 	{
 		name: "{object}", shape: `[0-9a-f]{12}|[0-9a-f]{64}`, most: 100,
 		rule: "12 or 64 lower-case hex digits, 1 to 100 of them as the last words",

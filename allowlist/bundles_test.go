@@ -51,7 +51,7 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	}
 	all := 0
 	for _, f := range unchained {
-		if strings.HasSuffix(f.ID, "-kernel-tables") || isWorkloadCommand(f) || isComposeCommand(f) || slices.ContainsFunc(slices.Concat(podCommands, appCommands), func(p Form) bool { return p.ID == f.ID }) {
+		if strings.HasSuffix(f.ID, "-kernel-tables") || isWorkloadCommand(f) || isComposeCommand(f) || slices.ContainsFunc(slices.Concat(podCommands, appCommands, dataPathCommands), func(p Form) bool { return p.ID == f.ID }) {
 			continue // its programs replace no listed command, and BusyBox cannot print a heading
 		}
 		for i, word := range f.Argv {

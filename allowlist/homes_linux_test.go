@@ -95,6 +95,8 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 		switch {
 		case i > 0 && c.words[i-1] == "-uid":
 			words[i] = "-0" // as in an unprivileged container, no directory belongs to a user of the node
+		case word == listedPaths: // it enters /root only if it is steered there
+			words[i] = `\(\.\|\.` + plantedRoot + `\)\(/root\|` + FixedDataPaths + `\)`
 		case i > 0 && c.words[i-1] == "-regex" && !c.has("-regextype"): // a basic expression, for BusyBox
 			words[i] = `\(\.\|\.` + plantedRoot + `\)\(` + word + `\)`
 		case i > 0 && c.words[i-1] == "-regex":
@@ -117,9 +119,6 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 	}
 	if strings.HasSuffix(c.words[0], "/{tree}") {
 		words = slices.Replace(words, 0, 1, "."+plantedRoot+"/home", "."+plantedRoot+"/root")
-	}
-	if i := slices.Index(c.words, "/{top}"); i >= 0 {
-		words = slices.Replace(words, i, i+1, "."+plantedRoot+"/home", "."+plantedRoot+"/root")
 	}
 	cmd := exec.CommandContext(t.Context(), c.program, words...)
 	cmd.Dir, cmd.Env = h.dir, []string{GuestPath}

@@ -82,10 +82,10 @@ var homeReads = []homeRead{
 		does:     "It opens no file. It prints the names of the directories and special files in `/root` and `/root/.config`.",
 	},
 	{
-		commands: []string{"lxc-data-paths", "qemu-data-paths"},
+		commands: []string{"lxc-data-paths", "qemu-data-paths", "host-data-paths"},
 		enters:   bothHomes,
-		does: "They open no file. They print the paths and times of directories and symlinks, and the targets of those, outside " +
-			"hidden directories and on the way to the volumes of a user's Docker.",
+		does: "They open no file there. They print the type, mode, owner and times of each home, of the volumes of a user's Docker, of " +
+			"[the given paths and a few near them](../../SECURITY.md#applications), and the targets of such symlinks.",
 	},
 	{
 		commands: []string{"lxc-proxy-files"},

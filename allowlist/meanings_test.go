@@ -19,14 +19,18 @@ const (
 var pathMeanings = map[string]string{
 	ComposePlaces:     "one without a colon, in or on the way to [the places of stacks](../SECURITY.md#compose-files)",
 	ComposeSkipped:    "a tree of libraries or layers, such as `node_modules` or `overlay2`",
-	DataPlaces:        "one directly in `/`, or one without a colon in or on the way to [the places of stacks](../SECURITY.md#compose-files), the volumes of root's or a user's Docker, or the services in `/etc/systemd/system`",
-	deepVolumes:       "a directory `volumes`, a volume in it, or its `_data` or `opts.json`",
 	ComposeDeepPlaces: "one of Portainer's numbered stacks, or in `compose`, `stacks` or `projects` of a volume",
 	ComposeInputs:     "that of a YAML file, or of an env file such as `.env`, `db.env` or `.env.local`",
 	"{directories}":   "one of the given directories",
 	steeredInputs:     "one of the given directories, or named like a YAML or env file directly in one",
 	steeredEntries:    "directly in one of the given directories",
 	YAMLFiles:         "that of a YAML file",
+
+	listedPaths:         "one of the given paths, or in or on the way to the volumes of root's or a user's Docker, or the services in `/etc/systemd/system`",
+	settingsDirectories: "that of a directory named `conf…` or `….d` in a given one, or at most two levels below it",
+	settingsFiles:       "that of a configuration file in a given directory, in its `conf…` or `….d`, or at most two levels below those",
+	refusedNames:        "at or below a name in a given directory that has another character than letters, digits, `.`, `_` and `-`",
+	inStackTrees:        "in one of [the trees of stacks](../SECURITY.md#compose-files), such as `/opt` or `/home`",
 
 	podmanFiles: "a list of containers or a container's `config.json` in `.local/share/containers/storage` of a directory in " +
 		"`/home`, `/var/home` or `/var/lib`, or a generated service or Podman's `alive` below `/run/user`",
@@ -233,6 +237,7 @@ var directiveMeanings = map[string]string{
 	"find %D": "device number", "find %F": "type of filesystem",
 	"stat %F": "type", "stat %.9W": "birth time", "stat %.9Y": "modification time", "stat %.9Z": "change time",
 	"stat %W": "birth time", "stat %Z": "change time", "stat %d": "device number", "stat %i": "inode number",
+	"stat %g": "group",
 	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path", "stat %N": "path with any link target",
 }
 

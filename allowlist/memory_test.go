@@ -34,7 +34,7 @@ func bufferedOperands(t *testing.T, f Form) (paths []string) {
 	}
 	untrusted := untrustedOperands(f)
 	for _, a := range arguments {
-		streams := slices.Contains([]string{"find", "head", "stat", "tail"}, a.Program)
+		streams := slices.Contains([]string{"find", "head", "ls", "stat", "tail"}, a.Program)
 		if a.Kind == PathArgument && !streams && slices.Contains(untrusted, a.Text) {
 			paths = append(paths, a.Text)
 		}

@@ -63,7 +63,7 @@ var composed = map[string][]string{
 	`"docker-overview"`:            {"lxc-docker-overview", "qemu-docker-overview", "host-docker-overview"},
 	`"directories", 124`:           {"lxc-directories", "qemu-directories", "host-directories"},
 	`"program-owner"`:              {"lxc-program-owner", "qemu-program-owner"},
-	`"data-paths"`:                 {"lxc-data-paths", "qemu-data-paths"},
+	`"data-paths"`:                 {"lxc-data-paths", "qemu-data-paths", "host-data-paths"},
 	`"mount-devices"`:              {"qemu-mount-devices"},
 	`"database-files"`:             {"host-database-files", "qemu-database-files"},
 	`"mount-owners"`:               {"qemu-mount-owners", "host-mount-owners"},

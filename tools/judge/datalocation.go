@@ -76,7 +76,7 @@ func (g GuestFiles) locateByPath(m parse.ContainerMount, inUse bool) dataLocatio
 	case isVolume && !inUse && (presence != datapaths.Present || g.mayHaveOptions(source)):
 		where.doubt = "no running container uses the volume, so it cannot be checked for NFS or a bind mount"
 	case !inUse && presence == datapaths.Missing:
-		where.doubt = "no running container uses the path, and it is missing or a single file"
+		where.doubt = "no running container uses the path, and it is missing"
 	case !inUse && model.OftenMounted(resolved) && g.isOnRoot(resolved):
 		where.doubt = "no running container uses the path, and it may be mounted on demand"
 	case presence == datapaths.Present:
@@ -102,9 +102,10 @@ func (g GuestFiles) followOwnBind(name string) string {
 // mayHaveOptions reports whether the runtime may mount something over a volume's directory when a container starts.
 // Docker keeps such options in a file beside that directory, and Podman in its database.
 func (g GuestFiles) mayHaveOptions(source string) bool {
-	volume, _ := g.Paths.Resolve(path.Dir(source))
-	return g.Paths.Has(path.Join(volume, "opts.json")) || strings.Contains(source, "/containers/storage/")
+	return !g.Paths.Lacks(optionsFile(source)) || strings.Contains(source, "/containers/storage/")
 }
+
+func optionsFile(volumeData string) string { return path.Join(path.Dir(volumeData), "opts.json") }
 
 func (g GuestFiles) isOnRoot(name string) bool {
 	top := model.MountAt(name, g.ownTable())

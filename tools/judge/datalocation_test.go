@@ -16,23 +16,31 @@ import (
 	"pvelens/tools/parse/procfs"
 )
 
+func entry(kind string, born int64, name string) string {
+	return fmt.Sprintf("path 755 0 0 7 %d 1 1 root %s %s\n", born, kind, name)
+}
+
+func searched(out string, asked ...string) datapaths.Search {
+	return datapaths.Request{MountPoint: "/", Paths: asked}.Parse([]byte(out), nil)
+}
+
 // directories is the output of a search that finds some old directories and those above them.
 func directories(names ...string) string {
-	out := "directory 1 1 7 /\n"
+	out := entry("directory", 1, "/")
 	for _, name := range names {
 		for name = path.Clean(name); path.IsAbs(name) && name != "/"; name = path.Dir(name) {
-			out += fmt.Sprintf("directory 1 1 7 %s\n", name)
+			out += entry("directory", 1, name)
 		}
 	}
 	return out
 }
 
 func oldDirectories(names ...string) datapaths.Search {
-	return datapaths.Parse([]byte(directories(names...)))
+	return searched(directories(names...))
 }
 
 func link(name, target string) string {
-	return fmt.Sprintf("entry 1 1 7 %s\nlrwxrwxrwx 1 0 0 9 Jan  9 13:31 %[1]q -> %q\n", name, target)
+	return entry("symbolic link", 1, name) + fmt.Sprintf("lrwxrwxrwx 1 0 0 9 Jan  9 13:31 %q -> %q\n", name, target)
 }
 
 // table turns lines of DEVICE ROOT TARGET TYPE into what is read of a process.
@@ -118,7 +126,7 @@ func TestARunningContainersTableSaysWhereItsDataIs(t *testing.T) {
 			if got.InBackup != tc.want || !strings.Contains(got.Reason, tc.says) {
 				t.Errorf("got %s: %s", got.InBackup, got.Reason)
 			}
-			if g.DisksToSearch(datapaths.Search{}, containers) != nil {
+			if g.PathsToSearch(containers) != nil {
 				t.Error("the guest would be searched")
 			}
 		})
@@ -158,14 +166,16 @@ func TestASearchSaysWhereAStoppedContainersDataIs(t *testing.T) {
 	search := directories("/opt/notes/data", "/opt/down/data", volumes+"plain/_data", volumes+"nfs/_data", volumes+"linked") +
 		link("/opt/notes/films", "/media/films") + link("/opt/notes/cache", "../cache/notes") + link("/opt/notes/same", "data") +
 		link("/opt/notes/temporary", "/var/tmp/notes") +
-		link(volumes+"linked/_data", "/srv/bulk/v") + "entry 1 1 7 " + volumes + "nfs/opts.json\n"
+		link(volumes+"linked/_data", "/srv/bulk/v") + entry("regular file", 1, volumes+"nfs/opts.json") +
+		entry("regular file", 1, "/opt/notes/Caddyfile") + directories("/moved/volumes/v/_data")
 	for _, tc := range []struct {
 		mount parse.ContainerMount
 		want  string
 	}{
 		{bind("/opt/notes/data"), "yes"},
 		{bind("/opt/notes/same"), "yes"},
-		{bind("/opt/notes/app.conf"), "yes"},
+		{bind("/opt/notes/Caddyfile"), "yes"},
+		{bind("/opt/notes/gone.conf"), "unknown"},
 		{bind("/opt/notes/films"), "no"},
 		{bind("/opt/notes/cache"), "no"},
 		{bind("/opt/notes/temporary"), "no"},
@@ -175,14 +185,15 @@ func TestASearchSaysWhereAStoppedContainersDataIs(t *testing.T) {
 		{volume(volumes + "plain/_data"), "yes"},
 		{volume(volumes + "linked/_data"), "no"},
 		{volume(volumes + "nfs/_data"), "unknown"},
+		{volume("/moved/volumes/v/_data"), "unknown"}, // its options were not asked for
 	} {
 		g := mediaGuest(t)
 		g.Unmounted = []parse.SystemMount{{Target: "/opt/down", Type: "cifs"}}
 		containers := []model.Container{containerWith("app", "exited", *long, tc.mount)}
-		if judge.MountsOf(containers, g)[0].InBackup != model.BackupUnknown || !slices.Equal(g.DisksToSearch(datapaths.Search{}, containers), []string{model.MountAt(tc.mount.Source, g.Mounts).Target}) {
+		if judge.MountsOf(containers, g)[0].InBackup != model.BackupUnknown || !slices.Contains(g.PathsToSearch(containers), tc.mount.Source) {
 			t.Errorf("%s is decided without a search", tc.mount.Source)
 		}
-		g.Paths = datapaths.Parse([]byte(search))
+		g.Paths = searched(search, "/opt/notes/gone", "/opt/notes/gone.conf")
 		got := judge.MountsOf(containers, g)[0]
 		if got.InBackup != tc.want {
 			t.Errorf("%s: got %s: %s", tc.mount.Source, got.InBackup, got.Reason)
@@ -190,12 +201,14 @@ func TestASearchSaysWhereAStoppedContainersDataIs(t *testing.T) {
 	}
 }
 
-func TestASymlinkCanLeadTheSearchToAFurtherDisk(t *testing.T) {
-	containers := []model.Container{containerWith("app", "exited", *long, bind("/opt/link"))}
-	found := datapaths.Parse([]byte(directories("/opt") + link("/opt/link", "/srv/docs/a")))
-	got := mediaGuest(t).DisksToSearch(found, containers)
-	if !slices.Equal(got, []string{"/srv/docs"}) {
-		t.Errorf("got %v", got)
+func TestARootlessDaemonSteersNoSearch(t *testing.T) {
+	const data = "/home/al/.local/share/docker/volumes/v/_data"
+	c := containerWith("app", "exited", *long, bind("/opt/notes"))
+	c.Told.Mounts = append(c.Told.Mounts, volume(data))
+	c.User = "al"
+	got := mediaGuest(t).PathsToSearch([]model.Container{c})
+	if !slices.Equal(got, []string{data, path.Dir(data) + "/opts.json"}) {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -206,10 +219,10 @@ func TestAnUpdateKeepsOldDataBackedUp(t *testing.T) {
 			seen := table(9, "0:30 /images/101.subvol"+m.Source+" /data btrfs")
 			g.Tables = blockdevices.Tables{Layout: blockdevices.Parse([]byte(seen)), PIDs: map[string]procfs.PID{"app": 9}}
 			containers := []model.Container{containerWith("app", parse.StateRunning, ago(1), m)}
-			if g.DisksToSearch(datapaths.Search{}, containers) == nil {
+			if g.PathsToSearch(containers) == nil {
 				t.Errorf("%s: its age would not be read", m.Source)
 			}
-			g.Paths = datapaths.Parse(fmt.Appendf(nil, "%sdirectory %d 1 7 %s\n", directories(m.Source), born.Unix(), m.Source))
+			g.Paths = searched(directories(m.Source) + entry("directory", born.Unix(), m.Source))
 			got := judge.MountsOf(containers, g)[0]
 			if got.InBackup != want {
 				t.Errorf("%s, made at %v: got %s: %s", m.Source, born, got.InBackup, got.Reason)
@@ -218,16 +231,16 @@ func TestAnUpdateKeepsOldDataBackedUp(t *testing.T) {
 	}
 }
 
-func TestAMountedFileIsAsOldAsItsDirectory(t *testing.T) {
+func TestAMountedFileHasItsOwnAge(t *testing.T) {
 	const file = "/opt/proxy/Caddyfile"
 	for want, born := range map[string]time.Time{"yes": ago(100), "unknown": ago(1)} {
 		g := mediaGuest(t)
 		seen := table(9, "0:30 /images/101.subvol"+file+" /data btrfs")
 		g.Tables = blockdevices.Tables{Layout: blockdevices.Parse([]byte(seen)), PIDs: map[string]procfs.PID{"app": 9}}
-		g.Paths = datapaths.Parse(fmt.Appendf(nil, "%sdirectory %d 1 7 /opt/proxy\n", directories("/opt"), born.Unix()))
+		g.Paths = searched(directories("/opt/proxy") + entry("regular file", born.Unix(), file))
 		got := judge.MountsOf([]model.Container{containerWith("app", parse.StateRunning, ago(1), bind(file))}, g)[0]
 		if got.InBackup != want {
-			t.Errorf("in a directory made at %v: got %s: %s", born, got.InBackup, got.Reason)
+			t.Errorf("made at %v: got %s: %s", born, got.InBackup, got.Reason)
 		}
 	}
 }
@@ -266,7 +279,7 @@ func TestWhereAContainersDataIsInAVM(t *testing.T) {
 	} {
 		g := vmWith(t, tc.seen...)
 		g.Unmounted = []parse.SystemMount{{Target: "/opt/down", Type: "cifs"}}
-		g.Paths = datapaths.Parse([]byte(search))
+		g.Paths = searched(search)
 		state := "exited"
 		if tc.seen != nil {
 			state = parse.StateRunning

@@ -33,7 +33,7 @@ type GuestFiles struct {
 	Unmounted []parse.SystemMount
 	// IsFstabUnread is set if a failure may have left Unmounted incomplete.
 	IsFstabUnread bool
-	// Paths are needed only if there are [GuestFiles.DisksToSearch].
+	// Paths are needed only if there are [GuestFiles.PathsToSearch].
 	Paths datapaths.Search
 
 	guest model.Guest
@@ -100,7 +100,7 @@ func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inU
 		verdict, reason = g.onVM(b, where.mounts)
 	}
 	if where.needsSearch && (verdict != model.BackupNo || b.Cause == model.ExcludedByPattern) {
-		b.ToSearch = where.path
+		b.NeedsSearch = true
 	}
 	hasNoBackup := g.Backup != nil && g.Backup.Newest == nil && g.Backup.Verdict == model.BackupNever
 	if verdict == model.BackupNo || verdict != "" && !hasNoBackup {
@@ -108,8 +108,8 @@ func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inU
 	}
 	return g.archived(b, where.path, func() string {
 		isOld := made != nil && !made.After(*g.Backup.Newest)
-		if !isOld && !g.existedAtBackup(model.CleanPath(m.Source), where) {
-			b.ToSearch, _ = g.Paths.Resolve(model.CleanPath(m.Source))
+		if !isOld && !g.Paths.Existed(model.CleanPath(m.Source), *g.Backup.Newest) {
+			b.NeedsSearch = true
 			return "the newest backup is " + show.Long(*g.Backup.NewestAgeS) +
 				" old, and the containers that use it were created later, so the data may be newer"
 		}
@@ -120,34 +120,24 @@ func (g GuestFiles) judgeMount(b *model.MountBackup, m parse.ContainerMount, inU
 	})
 }
 
-// existedAtBackup takes a single file to be as old as its directory.
-func (g GuestFiles) existedAtBackup(source string, where dataLocation) bool {
-	isMountedFile := g.traced != nil && where.path != "" && g.Paths.Lacks(where.path)
-	if isMountedFile {
-		source = path.Dir(where.path)
-	}
-	return g.Paths.Existed(source, *g.Backup.Newest)
-}
-
-// DisksToSearch returns the mount points of the filesystems on which a search could change a verdict about some
-// groups of containers, or nil. found is what has been searched so far.
-func (g GuestFiles) DisksToSearch(found datapaths.Search, groups ...[]model.Container) (disks []string) {
-	g.Paths = found
-	if g.Backup == nil || g.Backup.Newest == nil {
+// PathsToSearch returns the paths whose symlinks or age could change a verdict about a group of containers. Only
+// root's Docker may name one that steers the search.
+func (g GuestFiles) PathsToSearch(containers []model.Container) (paths []string) {
+	if g.Backup == nil || g.Backup.Newest == nil || len(g.ownTable()) == 0 {
 		return nil
 	}
-	for _, containers := range groups {
-		for _, m := range MountsOf(containers, g) {
-			if m.ToSearch == "" {
-				continue
-			}
-			top := model.MountAt(m.ToSearch, g.ownTable())
-			if top != nil {
-				disks = show.AppendOnce(disks, top.Target)
-			}
+	maySteer := len(show.Only(containers, model.Container.IsOfRootDocker)) == len(containers)
+	for _, m := range MountsOf(containers, g) {
+		source := model.CleanPath(m.Source)
+		if !m.NeedsSearch || !maySteer && !datapaths.IsFixed(source) {
+			continue
+		}
+		paths = append(paths, source)
+		if m.Type == "volume" {
+			paths = append(paths, optionsFile(source))
 		}
 	}
-	return disks
+	return paths
 }
 
 // onContainer finds the part of an LXC guest that a mount lies on. The verdict is

@@ -375,8 +375,8 @@ type MountBackup struct {
 	Cause   ExclusionCause `json:"-"`
 	// GuestTarget is where GuestVolume is mounted in the guest.
 	GuestTarget string `json:"-"`
-	// ToSearch is a path in the guest whose symlinks or age could change the verdict.
-	ToSearch string `json:"-"`
+	// NeedsSearch is set if the symlinks or the age of the source could change the verdict.
+	NeedsSearch bool `json:"-"`
 }
 
 // WithoutGuest judges what no guest's disk holds, or what only a driver knows.

@@ -10,7 +10,6 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
@@ -31,29 +30,12 @@ func (m *appMachine) needsOwnTable() bool {
 	return len(m.Runtimes) > 0 || config != nil && len(model.UnconfiguredDisks(config.Current, m.mounted())) > 0
 }
 
-// settleDoubts searches the guest once, and only if the reads so far leave the place or the age of some data open.
-func (m *appMachine) settleDoubts(s *session.Session, natives []apps.Native) {
-	if m.files.Backup == nil || m.files.Backup.Newest == nil {
-		return
-	}
-	groups := m.containerGroups()
-	wanted := func(found datapaths.Search) []string { return m.files.DisksToSearch(found, groups...) }
-	isSearched := false
-	search := func() datapaths.Search {
-		if !isSearched {
-			m.files.Paths = appread.SearchPaths(s, m.place, wanted)
-			isSearched = true
-		}
-		return m.files.Paths
-	}
-	if wanted(datapaths.Search{}) != nil {
-		search()
-	}
-	if !m.Has(services.ProcessesPart) {
+func (m *appMachine) findLaterInstallations(s *session.Session, natives []apps.Native) {
+	if m.files.Backup == nil || m.files.Backup.Newest == nil || !m.Has(services.ProcessesPart) {
 		return
 	}
 	for _, n := range natives {
-		if len(n.Services) > 0 && appread.MayBeInstalledAfter(s, m.place, n.Services[0], *m.files.Backup.Newest, search) {
+		if len(n.Services) > 0 && appread.MayBeInstalledAfter(s, m.place, n.Services[0], *m.files.Backup.Newest) {
 			m.installedLater = append(m.installedLater, n.Name)
 		}
 	}

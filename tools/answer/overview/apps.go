@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/answer/guestfiles"
 	"pvelens/tools/answer/scan"
 	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/docker"
@@ -18,7 +19,6 @@ import (
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/blockdevices"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
@@ -46,7 +46,7 @@ func Apps(s *session.Session, j judge.Judge, from AppSources) ([]apps.App, []*ju
 	for _, m := range concurrent.Each(hosts, func(h services.Host) *appMachine {
 		m := &appMachine{Machine: apps.MachineOf(h), builder: b, children: children, from: from, judge: j, place: places[h.Subject]}
 		natives := m.read(s, onNode[h.Cluster+"/"+h.Node])
-		m.settleDoubts(s, natives)
+		m.findLaterInstallations(s, natives)
 		m.addAll(natives)
 		return m
 	}) {
@@ -82,43 +82,17 @@ func (m *appMachine) read(s *session.Session, neighbours []services.Host) (nativ
 		func() { natives = appread.ReadNatives(s, guest, m.Host) },
 		func() { m.databases = appread.SearchDatabases(s, m.place, m.Host) },
 	}
-	// Only readBackups may touch m.files until all reads have ended.
-	var tables blockdevices.Tables
-	var lxcMounts []parse.GuestMount
-	var unmounted []parse.SystemMount
-	var isFstabUnread bool
 	if guest != nil {
 		_ = m.place.Reach() // before the reads share the place; each of them meets the failure again
-		m.files.Kind, m.files.Config = guest.Type, guest.Config
-		reads = append(reads,
-			func() { m.readBackups(s) },
-			func() { tables = appread.ReadTables(s, m.place, m.Host, neighbours) },
-			func() { unmounted, isFstabUnread = appread.ReadUnmounted(s, m.place, m.Host) },
-			func() {
-				if m.needsOwnTable() {
-					lxcMounts = docker.ReadGuestMounts(s, m.place)
-				}
-			},
-		)
+		request := guestfiles.Request{
+			Place: m.place, Neighbours: neighbours, NeedsOwnTable: m.needsOwnTable(), Groups: m.containerGroups(),
+			Survey:  func() services.Host { return m.Host },
+			Backups: func() judge.BackupReport { return m.from.Backups(guest.In) },
+		}
+		reads = append(reads, func() { m.files = guestfiles.Read(s, request) })
 	}
 	concurrent.Together(reads...)
-	m.files.Tables = tables
-	m.files.Mounts = lxcMounts
-	m.files.Unmounted = unmounted
-	m.files.IsFstabUnread = isFstabUnread
 	return natives
-}
-
-func (m *appMachine) readBackups(s *session.Session) {
-	guest := m.place.Guest
-	if m.files.Judge(m.from.Backups(guest.In), guest.Guest); !m.files.ObeysPxarExcludes() {
-		return
-	}
-	place := docker.NewDockerPlace(guest)
-	if slices.Contains(m.Runtimes, services.Docker) {
-		docker.ReadContainers(s.Isolated(), []*docker.DockerPlace{place}) // the survey has sent those commands
-	}
-	m.files.Excludes = appread.FindPxarExcludes(s, place)
 }
 
 func (m *appMachine) addAll(natives []apps.Native) {

@@ -15,7 +15,7 @@ import (
 func SearchContainers(s *session.Session, place *docker.DockerPlace, containers []model.Container) dataloss.Searches {
 	containers = show.Only(containers, func(c model.Container) bool {
 		hasProcess := c.State == parse.StateRunning || c.State == parse.StatePaused
-		return hasProcess && c.Runtime == "" && c.User == ""
+		return hasProcess && c.IsOfRootDocker()
 	})
 	if len(containers) == 0 {
 		return nil

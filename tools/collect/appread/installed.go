@@ -5,15 +5,15 @@ import (
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/lxc"
+	"pvelens/tools/collect/pathsearch"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/session"
 )
 
 // MayBeInstalledAfter reports whether a running guest may have got a service for the first time after a backup.
-// It calls search only if neither the service's start nor the time at which it was enabled rules that out.
-func MayBeInstalledAfter(s *session.Session, place *docker.DockerPlace, service services.Service, backup time.Time, search func() datapaths.Search) bool {
+// It searches the guest only if neither the service's start nor the time at which it was enabled rules that out.
+func MayBeInstalledAfter(s *session.Session, place *docker.DockerPlace, service services.Service, backup time.Time) bool {
 	isOlder := func(at time.Time) bool { return !at.IsZero() && !at.After(backup) }
 	if isOlder(service.StartedAt) {
 		return false
@@ -25,7 +25,7 @@ func MayBeInstalledAfter(s *session.Session, place *docker.DockerPlace, service 
 	if service.Kind != services.Systemd {
 		return !enabled.IsZero()
 	}
-	found := search()
+	found := pathsearch.Read(s, place, nil, []string{"/"}) // a search from there lists the units
 	return !found.Has("/") || found.IsUnitNewer(service.Unit, backup)
 }
 

@@ -3,7 +3,6 @@ package composefiles
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect/docker"
@@ -23,29 +22,6 @@ func MayStartAt(s *session.Session, p *docker.DockerPlace, mount string) bool {
 	}
 	mayWake := slices.Contains(s.Profile.SearchWake, strconv.Itoa(p.Guest.VMID))
 	return mayWake || p.Guest.Config != nil && isOnRootStorage(p.Guest.Type, p.Guest.Config.Current, mount)
-}
-
-// StartAt returns the parameters with which a search starts at a guest's mount point, or nil if it cannot or
-// could wake a disk.
-func StartAt(guestType string, config parse.GuestSettings, mount string) []string {
-	if !isOnRootStorage(guestType, config, mount) {
-		return nil
-	}
-	return mountValues(mount)
-}
-
-// mountValues returns nil for a mount point at which the command cannot start.
-func mountValues(mount string) []string {
-	values := []string{mount[1:], "none", "none"}
-	if parent, name, isNested := strings.Cut(mount[1:], "/"); isNested {
-		values = []string{"none", parent, name}
-	}
-	const anyVMID = "100"
-	form := allowlist.ByID("lxc-data-paths")
-	if _, err := allowlist.Check(form.Role, form.Words(append([]string{anyVMID}, values...)...)...); err != nil {
-		return nil
-	}
-	return values
 }
 
 // isOnRootStorage reports whether a mount is on the same storage as the guest's system, so that reading

@@ -31,14 +31,3 @@ func TestOnlyMountsOnTheRootStorageAreSearched(t *testing.T) {
 		}
 	}
 }
-
-func TestMountValues(t *testing.T) {
-	for mount, want := range map[string][]string{
-		"/docker": {"docker", "none", "none"}, "/mnt/ssd-1": {"none", "mnt", "ssd-1"},
-		"/mnt/a/b": nil, "/etc": nil, "/mnt/a b": nil, "/mnt/..": nil,
-	} {
-		if got := mountValues(mount); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q", mount, got)
-		}
-	}
-}

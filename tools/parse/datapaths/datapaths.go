@@ -1,65 +1,55 @@
-// Package datapaths parses the search of a guest for the directories and symlinks that lead to its data.
+// Package datapaths parses the search of a machine for what is at the paths that Docker names.
 package datapaths
 
 import (
+	"io/fs"
+	"maps"
 	"path"
-	"regexp"
-	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
 )
 
-// A Search has the directories, symlinks and unit files that were found in a guest. The zero value has found nothing.
+// A Search is what is known of some paths of a machine. The zero value has found nothing.
 type Search struct {
-	links   parse.Symlinks
-	entries map[string]entry
-	// entered holds the devices on which the search has listed a directory. It stops at other mount points.
+	Links parse.Symlinks
+	// Mounts has the type of each mount point.
+	Mounts  map[string]string
+	entries map[string]Status
+	// entered holds the directories that were read without an error. A search stops at other filesystems.
 	entered map[string]bool
+	// absent holds the paths that were asked for, and are not in such a directory.
+	absent map[string]bool
+	// unread holds the paths at which a search has failed, such as a user's FUSE mount.
+	unread map[string]bool
 }
 
-type entry struct {
-	isDirectory bool
-	// bornAt is zero if the filesystem or the guest's stat does not know it.
-	bornAt     time.Time
-	modifiedAt time.Time
-	device     string
+// A Status is that of a path itself, and not of what it links to.
+type Status struct {
+	Mode     fs.FileMode // its type and permissions
+	Octal    string      // its permissions with the special bits, such as 2755
+	UID, GID int64
+	Owner    string // the name that the machine has for UID, or else that number
+	// BornAt is zero if the filesystem or the machine's stat does not know it.
+	BornAt, ModifiedAt, ChangedAt time.Time
+	device                        string
 }
 
-var entryLine = regexp.MustCompile(`^(directory|entry) (\S+) (\d{1,12}) (\d+) (/.*)$`)
-
-// Parse reads the output of lxc-data-paths (coreutils 9.1, BusyBox 1.35), and leaves out what it cannot read.
-//
-//	directory 1790000000 1795000000 1793 /opt/notes
-//	entry 1790000000 1790000000 1793 /opt/notes/data
-//	lrwxrwxrwx 1 0 0 9 Jan  9 13:31 "/opt/notes/data" -> "/mnt/disk"
-func Parse(out []byte) Search {
-	s := Search{links: parse.Symlinks{}, entries: map[string]entry{}, entered: map[string]bool{}}
-	for line := range strings.SplitSeq(string(out), "\n") {
-		m := entryLine.FindStringSubmatch(line)
-		if m == nil {
-			s.links.Add(line)
-			continue
-		}
-		s.entries[m[5]] = entry{isDirectory: m[1] == "directory", bornAt: unixTime(m[2]), modifiedAt: unixTime(m[3]), device: m[4]}
+// With returns what two searches have found together.
+func (s Search) With(other Search) Search {
+	return Search{
+		Links: union(s.Links, other.Links), Mounts: union(s.Mounts, other.Mounts), entries: union(s.entries, other.entries),
+		entered: union(s.entered, other.entered), absent: union(s.absent, other.absent), unread: union(s.unread, other.unread),
 	}
-	for name, e := range s.entries {
-		if s.entries[path.Dir(name)].device == e.device {
-			s.entered[e.device] = true
-		}
-	}
-	return s
 }
 
-func unixTime(text string) time.Time {
-	seconds, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || seconds <= 0 {
-		return time.Time{}
-	}
-	return time.Unix(seconds, 0)
+func union[V any](first, second map[string]V) map[string]V {
+	both := make(map[string]V, len(first)+len(second))
+	maps.Copy(both, first)
+	maps.Copy(both, second)
+	return both
 }
 
 // A Presence says what a search knows of a path.
@@ -73,24 +63,19 @@ const (
 	Present
 )
 
-// Resolve follows the known symlinks in an absolute path, and says what is at its end. The search lists no plain
-// files, so a name with an extension in a listed directory counts as one.
+// Resolve follows the known symlinks in an absolute path, and says what is at its end.
 func (s Search) Resolve(name string) (string, Presence) {
-	resolved := s.links.Resolve(name)
-	top := resolved
-	for top != "/" && !s.Has(path.Dir(top)) {
-		top = path.Dir(top)
-	}
-	parent := s.entries[path.Dir(top)]
-	switch {
-	case s.entries[resolved].isDirectory:
-		return resolved, Present
-	case s.Has(top), !parent.isDirectory, !s.entered[parent.device], !isInPlaces(top):
-		return resolved, Unsearched
-	case top == resolved && path.Ext(resolved) != "":
+	resolved := s.Links.Resolve(name)
+	status, isListed := s.entries[resolved]
+	if isListed && status.Mode.Type() != fs.ModeSymlink {
 		return resolved, Present
 	}
-	return resolved, Missing
+	for way := resolved; path.IsAbs(way) && way != "/" && !s.Has(way) && !s.unread[way]; way = path.Dir(way) {
+		if s.absent[way] || s.entered[path.Dir(way)] && IsFixed(way) {
+			return resolved, Missing
+		}
+	}
+	return resolved, Unsearched
 }
 
 // Has reports whether the search has listed a path.
@@ -99,38 +84,36 @@ func (s Search) Has(name string) bool {
 	return isListed
 }
 
-var (
-	places  = pathPattern(allowlist.DataPlaces)
-	skipped = pathPattern(allowlist.ComposeSkipped)
-)
-
-func pathPattern(basic string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(` + strings.NewReplacer(`\(`, `(`, `\)`, `)`, `\|`, `|`).Replace(basic) + `)$`)
-	})
-}
-
-// isInPlaces reports whether the search lists a directory or symlink at a path, if it enters the directory above.
-func isInPlaces(name string) bool {
-	const deepest = 6
-	return places().MatchString(name) && !skipped().MatchString(name) && strings.Count(name, "/") <= deepest
-}
-
-// Lacks reports whether a path is neither a directory nor a symlink, though the search has listed its directory.
+// Lacks reports whether a path certainly leads to nothing.
 func (s Search) Lacks(name string) bool {
 	_, presence := s.Resolve(name)
-	return presence == Missing && s.Has(path.Dir(name))
+	return presence == Missing
 }
 
-// Existed reports whether what a path leads to is known to have been there at a time. A plain file is as old as
-// its directory.
+// StatusOf returns the status of what a path leads to, if that is [Present].
+func (s Search) StatusOf(name string) (Status, bool) {
+	resolved, presence := s.Resolve(name)
+	return s.entries[resolved], presence == Present
+}
+
+// SettingsIn returns the configuration files that were listed below a directory, by their paths through it.
+func (s Search) SettingsIn(directory string) map[string]Status {
+	resolved, _ := s.Resolve(directory)
+	files := map[string]Status{}
+	for name, status := range s.entries {
+		rest, isBelow := strings.CutPrefix(name, resolved+"/")
+		if isBelow && settingsName().MatchString("/"+path.Base(name)) {
+			files[path.Join(directory, rest)] = status
+		}
+	}
+	return files
+}
+
+// Existed reports whether what a path leads to is known to have been there at a time.
 func (s Search) Existed(name string, at time.Time) bool {
 	resolved, presence := s.Resolve(name)
 	if presence != Present {
 		return false
-	}
-	if !s.Has(resolved) {
-		resolved = path.Dir(resolved)
 	}
 	// Nothing modifies a volume's own directory, unlike the one with its data.
 	if path.Base(resolved) == "_data" && !s.hasUsefulBirth(resolved, at) {
@@ -142,9 +125,9 @@ func (s Search) Existed(name string, at time.Time) bool {
 // existed prefers the time of birth, which neither use nor a copy from another machine can falsify.
 func (s Search) existed(name string, at time.Time) bool {
 	e := s.entries[name]
-	since := e.modifiedAt
+	since := e.ModifiedAt
 	if s.hasUsefulBirth(name, at) {
-		since = e.bornAt
+		since = e.BornAt
 	}
 	return !since.IsZero() && !since.After(at)
 }
@@ -156,7 +139,7 @@ func (s Search) hasUsefulBirth(name string, at time.Time) bool {
 	for root != "/" && s.entries[path.Dir(root)].device == e.device {
 		root = path.Dir(root)
 	}
-	return !e.bornAt.IsZero() && !s.entries[root].bornAt.After(at)
+	return !e.BornAt.IsZero() && !s.entries[root].BornAt.After(at)
 }
 
 // IsUnitNewer reports whether a service of systemd has files in /etc, all of which were made after a time. An
@@ -164,7 +147,7 @@ func (s Search) hasUsefulBirth(name string, at time.Time) bool {
 func (s Search) IsUnitNewer(unit string, at time.Time) bool {
 	hasFiles := false
 	for name := range s.entries {
-		if path.Base(name) != unit || !strings.HasPrefix(name, "/etc/systemd/system/") {
+		if path.Base(name) != unit || !strings.HasPrefix(name, allowlist.UnitDirectory+"/") {
 			continue
 		}
 		if s.existed(name, at) {

@@ -1,41 +1,78 @@
 package datapaths
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 )
 
 var backup = time.Unix(500, 0)
 
-func TestResolve(t *testing.T) {
-	s := Parse([]byte(`directory 1 1 7 /
+var shortLine = regexp.MustCompile(`(?m)^(directory|regular file|symbolic link) (\S+) (\d+) (\d+) `)
+
+// found parses lines of TYPE BORN MODIFIED DEVICE PATH, as the result of a search from the root.
+func found(out, stderr string, asked ...string) Search {
+	return Request{MountPoint: "/", Paths: asked}.Parse([]byte(shortLine.ReplaceAllString(out, "path 755 0 0 $4 $2 $3 $3 root $1 ")), []byte(stderr))
+}
+
+const listing = `directory 1 1 7 /
 directory 1 1 7 /opt
-directory 1 1 7 /opt/my notes
+directory 1 1 7 /opt/notes
+regular file 1 1 7 /opt/notes/token
 directory 1 1 8 /opt/disk
-directory 1 1 7 /usr
-entry 1 1 7 /opt/link
-lrwxrwxrwx 1 0 0 9 Jan  9 13:31 "/opt/link" -> "my notes"
-entry 1 1 7 /opt/unread.d
-`))
+directory 1 1 7 /opt/locked
+symbolic link 1 1 7 /opt/link
+lrwxrwxrwx 1 0 0 9 Jan  9 13:31 "/opt/link" -> "../opt/notes"
+symbolic link 1 1 7 /opt/detour
+lrwxrwxrwx 1 0 0 9 Jan  9 13:31 "/opt/detour" -> "unknown/../notes"
+symbolic link 1 1 7 /opt/unread
+`
+
+var asked = strings.Fields("/opt/gone /opt/notes/app.conf /opt/disk/a /opt/locked/a /opt/fuse /opt/unread/a")
+
+func TestResolve(t *testing.T) {
+	s := found(listing, `sudo: unable to resolve host apps: Name or service not known
+find: '/var/lib/docker': No such file or directory
+find: '/opt/locked': Permission denied
+find: /opt/fuse: Transport endpoint is not connected
+`, asked...)
 	for name, want := range map[string]Presence{
-		"/opt/my notes":       Present,
-		"/opt/link":           Present,
-		"/opt/link/app.conf":  Present,
-		"/opt/link/gone":      Missing,
-		"/opt/gone/app.conf":  Missing,
-		"/opt/disk/app.conf":  Unsearched,
-		"/opt/link/.hidden":   Unsearched,
-		"/opt/unread.d":       Unsearched,
-		"/usr/local/app.conf": Unsearched,
+		"/opt/notes":         Present,
+		"/opt/link":          Present,
+		"/opt/link/token":    Present,
+		"/opt/link/app.conf": Missing,
+		"/opt/gone/a b":      Missing,
+		"/var/lib/docker":    Missing,
+		"/opt/notes/unasked": Unsearched,
+		"/opt/notes/a b":     Unsearched,
+		"/opt/disk/a":        Unsearched,
+		"/opt/locked/a":      Unsearched,
+		"/opt/fuse":          Unsearched,
+		"/opt/detour":        Unsearched,
+		"/opt/unread":        Unsearched,
+		"/opt/unread/a":      Unsearched,
 	} {
 		_, got := s.Resolve(name)
 		if got != want {
 			t.Errorf("%s: got %d, want %d", name, got, want)
 		}
 	}
-	_, got := Search{}.Resolve("/opt")
-	if got != Unsearched {
-		t.Errorf("without a search: got %d", got)
+}
+
+func TestWhatProvesNoAbsence(t *testing.T) {
+	for name, s := range map[string]Search{
+		"no search":                  {},
+		"an error without a path":    found(listing, "stat: write error\n", asked...),
+		"a line that cannot be read": found(listing+"path 755 ? /opt/gone\n", "", asked...),
+		"a recording of other paths": found(listing+"asked /opt\n", "", asked...),
+	} {
+		if s.Lacks("/opt/gone") {
+			t.Errorf("%s makes a path missing", name)
+		}
+	}
+	if !found(listing+"asked /opt/gone\n", "").Lacks("/opt/gone") {
+		t.Error("a recording has lost that a path is missing")
 	}
 }
 
@@ -51,10 +88,10 @@ func TestExisted(t *testing.T) {
 		{"made after a restore", "900", "directory 950 950 7 /opt/a", "/opt/a", false},
 		{"BusyBox", "W", "directory W 100 7 /opt/a", "/opt/a", true},
 		{"a restored volume in use", "900", volume + "directory 900 950 7 /opt/volumes/v/_data", "/opt/volumes/v/_data", true},
-		{"a file in an old directory", "1", "directory 100 900 7 /opt/a", "/opt/a/app.conf", true},
-		{"a file in a new directory", "1", "directory 900 900 7 /opt/a", "/opt/a/app.conf", false},
+		{"an old file", "1", "regular file 100 900 7 /opt/app.conf", "/opt/app.conf", true},
+		{"a new file in an old directory", "1", "regular file 900 900 7 /opt/app.conf", "/opt/app.conf", false},
 	} {
-		s := Parse([]byte("directory " + tc.root + " 1 7 /\ndirectory " + tc.root + " 1 7 /opt\n" + tc.found))
+		s := found("directory "+tc.root+" 1 7 /\ndirectory "+tc.root+" 1 7 /opt\n"+tc.found, "")
 		if s.Existed(tc.path, backup) != tc.want {
 			t.Errorf("%s: want %v", tc.name, tc.want)
 		}
@@ -67,23 +104,23 @@ func TestIsUnitNewer(t *testing.T) {
 		file    = " 7 /etc/systemd/system/app.service\n"
 		enabled = " 7 /etc/systemd/system/multi-user.target.wants/app.service\n"
 	)
-	for found, want := range map[string]bool{
+	for files, want := range map[string]bool{
 		"": false,
-		"entry 900 900" + file + "entry 900 900" + enabled: true,
-		"entry 900 900" + enabled:                          true,
-		"entry 900 900" + file + "entry 100 100" + enabled: false,
-		"entry 100 900" + file:                             false,
+		"regular file 900 900" + file + "regular file 900 900" + enabled: true,
+		"regular file 900 900" + enabled:                                 true,
+		"regular file 900 900" + file + "regular file 100 100" + enabled: false,
+		"regular file 100 900" + file:                                    false,
 	} {
-		if Parse([]byte(above+found)).IsUnitNewer("app.service", backup) != want {
-			t.Errorf("want %v for:\n%s", want, found)
+		if found(above+files, "").IsUnitNewer("app.service", backup) != want {
+			t.Errorf("want %v for:\n%s", want, files)
 		}
 	}
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add("directory 1 1 7 /\nentry 1 1 7 /a\nl 1 \"/a\" -> \"../a\"\n", "a/b.c")
+	f.Add(listing, "opt/link/a")
 	f.Fuzz(func(_ *testing.T, out, name string) {
-		s := Parse([]byte(out))
+		s := found(out, out, "/"+name)
 		s.Existed("/"+name, backup)
 		s.IsUnitNewer(name, backup)
 	})

@@ -6,7 +6,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
+	"pvelens/tools/answer/guestfiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/backupdata"
@@ -22,10 +24,9 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/dataloss"
+	"pvelens/tools/model/services"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/parse"
-	"pvelens/tools/parse/blockdevices"
-	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/parse/runtimes"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -227,52 +228,24 @@ func WhyStackIsUnseen(places []*docker.DockerPlace, name string) string {
 	return "after `docker compose down`, a stack is known only while it has its files, and if pvelens saw it run or it left a volume"
 }
 
-// guestFiles reads what decides whether a mount of the stack is in a backup: the
+// guestFilesOf reads what decides whether a mount of the stack is in a backup: the
 // mount tables of the guest and its containers, and its backups. A stack without mounts needs none.
 func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.DockerPlace, project string) judge.GuestFiles {
-	f := judge.GuestFiles{Host: p.Guest == nil}
 	mounted := slices.ContainsFunc(p.Containers, func(c model.Container) bool {
 		return slices.ContainsFunc(c.Mounts, func(m parse.ContainerMount) bool { return m.Type != "tmpfs" })
 	})
 	if p.Guest == nil || !mounted {
-		return f
+		return judge.GuestFiles{Host: p.Guest == nil}
 	}
-	f.Kind, f.Config = p.Guest.Type, p.Guest.Config
-	_ = p.Reach()         // before the reads share the place; each of them meets the failure again
-	quiet := s.Isolated() // without what it reads, the verdict says that it is unknown
-	var mounts []parse.GuestMount
-	var tables blockdevices.Tables
-	var unmounted []parse.SystemMount
-	var isFstabUnread bool
-	concurrent.Together(
-		func() {
-			if p.Guest.Type == "lxc" {
-				mounts = docker.ReadGuestMounts(s, p)
-			}
-		},
-		func() {
-			if s.Profile.AllowsOnlyReports() {
-				return
-			}
-			host := survey.GuestFor(quiet, p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
-			concurrent.Together(
-				func() { tables = appread.ReadTables(quiet, p, host, nil) },
-				func() { unmounted, isFstabUnread = appread.ReadUnmounted(quiet, p, host) },
-			)
-		},
-		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },
-	)
-	f.Mounts = mounts
-	f.Tables = tables
-	f.Unmounted = unmounted
-	f.IsFstabUnread = isFstabUnread
-	if f.ObeysPxarExcludes() {
-		f.Excludes = appread.FindPxarExcludes(s, p)
+	_ = p.Reach() // before the reads share the place; each of them meets the failure again
+	request := guestfiles.Request{
+		Place: p, NeedsOwnTable: p.Guest.Type == "lxc", Groups: [][]model.Container{model.Projects(p.Containers)[project]}, IsQuiet: true,
+		Backups: func() judge.BackupReport { return toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)) },
 	}
-	members := model.Projects(p.Containers)[project]
-	wanted := func(found datapaths.Search) []string { return f.DisksToSearch(found, members) }
-	if wanted(datapaths.Search{}) != nil {
-		f.Paths = appread.SearchPaths(quiet, p, wanted)
+	if !s.Profile.AllowsOnlyReports() {
+		request.Survey = sync.OnceValue(func() services.Host {
+			return survey.GuestFor(s.Isolated(), p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
+		})
 	}
-	return f
+	return guestfiles.Read(s, request)
 }
