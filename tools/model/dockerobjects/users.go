@@ -1,6 +1,7 @@
 package dockerobjects
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -77,13 +78,7 @@ func (m Machine) ownMounts(c model.Container) []parse.GuestMount {
 func (m Machine) withIndirect(c model.Container, isOfDocker bool) []parse.ContainerMount {
 	mounts := slices.Clone(c.Mounts)
 	for _, mount := range c.Mounts {
-		source := mount.Source
-		if mount.Type == "volume" && isOfDocker {
-			source = m.Files.Devices[mount.Name]
-		} else if mount.Type != "bind" {
-			continue
-		}
-		if path.IsAbs(source) {
+		if source := m.boundPath(mount, isOfDocker); path.IsAbs(source) {
 			mount.Type, mount.Source = "bind", source
 			resolved := mount
 			resolved.Source = m.Files.Links.Resolve(source)
@@ -91,6 +86,30 @@ func (m Machine) withIndirect(c model.Container, isOfDocker bool) []parse.Contai
 		}
 	}
 	return mounts
+}
+
+// boundPath returns the source of a bind mount or the device of a volume, or "".
+func (m Machine) boundPath(mount parse.ContainerMount, isOfDocker bool) string {
+	if mount.Type == "volume" && isOfDocker {
+		return m.Files.Devices[mount.Name]
+	}
+	return show.If(mount.Type == "bind", mount.Source)
+}
+
+// BoundPaths returns the paths that Docker's containers bind, whose symlinks can lead into a volume.
+func (m Machine) BoundPaths() (paths []string) {
+	for _, c := range m.Containers {
+		paths = append(paths, show.Each(c.Mounts, func(mount parse.ContainerMount) string { return m.boundPath(mount, true) })...)
+	}
+	return show.Only(paths, path.IsAbs)
+}
+
+// AddLinks adds to the symlinks of Files, which it may share with others.
+func (m *Machine) AddLinks(links parse.Symlinks) {
+	all := parse.Symlinks{}
+	maps.Copy(all, m.Files.Links)
+	maps.Copy(all, links)
+	m.Files.Links = all
 }
 
 // An imageMount is a mount of the type image. Docker reports only the reference that it was created with.

@@ -60,6 +60,19 @@ func TestWhichMountsUseAVolume(t *testing.T) {
 	}
 }
 
+func TestASymlinkLeadsABindIntoAVolume(t *testing.T) {
+	m := mounting(bind("/usr/local/link"), parse.ContainerMount{Type: "volume", Name: "bound"})
+	m.Files.Devices = map[string]string{"bound": "/tank/device"}
+	m.Others = mounting(bind("/home/al/rootless")).Containers
+	if got := m.BoundPaths(); !slices.Equal(got, []string{"/usr/local/link", "/tank/device"}) {
+		t.Errorf("got the paths %q", got)
+	}
+	m.AddLinks(parse.Symlinks{"/usr/local/link": "/var/lib/docker/volumes/notes/_data"})
+	if got := m.Volumes([]stackfiles.Volume{{Name: "notes"}})[0]; got.State != Used {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestWhichImageAContainerMounts(t *testing.T) {
 	before, after, digest := containerCreated.Add(-time.Hour), containerCreated.Add(time.Hour), "@sha256:"+strings.Repeat("d", 64)
 	listed := []stackfiles.Image{

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/composefiles"
 	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/pathsearch"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
@@ -100,6 +101,7 @@ func readUnusedVolumes(s *session.Session, p *docker.DockerPlace, m *dockerobjec
 		func() {
 			files, _ := composefiles.Read(s, p, composefiles.WaitUntilSure) // without them, paths count as written
 			m.Files = files.Search
+			m.AddLinks(pathsearch.Read(s, p, nil, m.BoundPaths()).Links)
 		},
 		func() {
 			if p.Guest != nil && !s.Profile.AllowsOnlyReports() {
