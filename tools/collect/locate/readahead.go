@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/probes"
 	"pvelens/tools/collect/rawlogs"
+	"pvelens/tools/collect/recent"
 	"pvelens/tools/collect/sites"
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/collect/vm"
@@ -50,8 +51,13 @@ func (d *Directory) readListed(s *session.Session, m Machine, withRoutes bool) {
 	if d.expected != "" && d.mayHoldSubject(&m) {
 		reads = append(reads, func() { vm.ReadCheckup(s, m.Guest) })
 		// The logs of an outage are read after its probes.
-		if !d.expectsOutage && slices.Contains(m.Runtimes, services.Docker) {
+		previewsLogs := !d.expectsOutage && slices.Contains(m.Runtimes, services.Docker) && rawlogs.CheckAccess(s, e, m.Guest) == nil
+		if previewsLogs {
 			reads = append(reads, func() { rawlogs.PreviewFiles(s, e, m.Guest) })
+		}
+		// A node runs four requests at once, and one inspects the containers. A fifth would delay them all.
+		if len(reads) < 3 {
+			reads = append(reads, func() { recent.ReadProjectsAhead(s, m.DockerPlace(), m.Host) })
 		}
 	}
 	concurrent.Together(reads...)

@@ -17,7 +17,8 @@ import (
 
 // Read returns what changed on a running host within [Window]. It usually sends two commands,
 // which start Perl only for a VM. What it cannot read is a gap of the result, not of the session.
-func Read(s *session.Session, inv *inventory.Inventory, host services.Host) History {
+// The Compose projects of the services in focus are searched wherever they are.
+func Read(s *session.Session, inv *inventory.Inventory, host services.Host, focus ...services.Service) History {
 	if host.State != services.Running {
 		return History{gaps: []string{"changes inside " + host.Who + " can be seen only while it runs"}}
 	}
@@ -39,6 +40,9 @@ func Read(s *session.Session, inv *inventory.Inventory, host services.Host) Hist
 	}
 	if filesErr == nil {
 		h.listing, filesErr = parseListing(files, host.Kind == services.LXC && place.Guest != nil)
+	}
+	if filesErr == nil {
+		h.addProjects(s, place, focus)
 	}
 	if logErr == nil {
 		h.packages, _, logErr = parse.PackageChanges(log)

@@ -155,7 +155,7 @@ func (h History) unsearched(focus []services.Service) (gaps []string) {
 		})
 	}
 	missed := show.Only(append([]string{"/etc"}, directories...), func(dir string) bool {
-		return dir != "" && !slices.ContainsFunc(h.listing.entries, func(f entry) bool { return below(f.path, dir) })
+		return dir != "" && !h.listing.reaches(dir)
 	})
 	for _, dir := range missed[:min(len(missed), 3)] {
 		gaps = append(gaps, "the search for changed files did not reach "+pathText(show.Clean(dir)))

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -17,6 +18,8 @@ import (
 type listing struct {
 	entries []entry // by change time
 	zone    *time.Location
+	links   parse.Symlinks
+	steered []string // the folders of projects that the search for paths has entered
 }
 
 type entry struct {
@@ -41,7 +44,9 @@ var (
 //	zone /usr/share/zoneinfo/Europe/Berlin
 func parseListing(out []byte, fromNode bool) (l listing, err error) {
 	var offset time.Time
+	l.links = parse.Symlinks{}
 	for line := range strings.SplitSeq(string(out), "\n") {
+		l.links.Add(line)
 		if m := zoneLine.FindStringSubmatch(line); m != nil {
 			l.zone, _ = time.LoadLocation(m[1]) // nil for an unknown one
 		}
@@ -76,12 +81,13 @@ func parseListing(out []byte, fromNode bool) (l listing, err error) {
 	if l.zone == nil && (!fromNode || strings.Contains(string(out), "\nzone \n")) {
 		l.zone = offset.Location() // Proxmox VE copies or links the node's zone
 	}
-	show.Sort(l.entries, func(a, b entry) int { return a.changed.Compare(b.changed) })
-	l.dateDirectories()
+	l.arrange()
 	return l, nil
 }
 
-func (l listing) dateDirectories() {
+// arrange sorts the entries, and dates their directories.
+func (l listing) arrange() {
+	show.Sort(l.entries, func(a, b entry) int { return a.changed.Compare(b.changed) })
 	modified := map[string]time.Time{}
 	for _, e := range l.entries {
 		modified[e.path] = e.modified

@@ -39,6 +39,9 @@ func TestRoundsOfADiagnosisInAVM(t *testing.T) {
 		"another is broken": {harness.WikiURL, func(h *harness.VMHomelab) { h.Containers[3].Crashed = true }, 2},
 		"502":               {harness.WikiURL, func(h *harness.VMHomelab) { h.Failing = harness.WikiURL }, 3},
 		"crash":             {harness.WikiURL, func(h *harness.VMHomelab) { h.Failing, h.Wiki().Crashed = harness.WikiURL, true }, 3},
+		"an unusual folder without logs": {harness.WikiURL, func(h *harness.VMHomelab) {
+			h.WithoutLogs, h.Wiki().WorkingDir, h.Containers[2].WorkingDir = true, "/var/www", "/var/www"
+		}, 2},
 	} {
 		h := harness.NewVMHomelab(2)
 		tt.change(h)

@@ -44,8 +44,10 @@ type Container struct {
 	Crashed            bool
 	Project            string
 	ComposeFile        string
-	Arguments          []string
-	Labels             map[string]string
+	// WorkingDir is /opt/PROJECT if it is "".
+	WorkingDir string
+	Arguments  []string
+	Labels     map[string]string
 	// Inspected replaces fields of docker inspect.
 	Inspected map[string]any
 }
@@ -135,7 +137,7 @@ func (g *DockerGuest) describe(c *Container) (listed, inspected map[string]any) 
 		listed["networks"], inspected["networks"], inspected["network_mode"] = "", struct{}{}, "container:"+ContainerID(owner)
 	}
 	if c.Project != "" {
-		compose := map[string]any{"project": c.Project, "service": c.Name, "number": "1", "oneoff": "False", "working_dir": "/opt/" + c.Project}
+		compose := map[string]any{"project": c.Project, "service": c.Name, "number": "1", "oneoff": "False", "working_dir": cmp.Or(c.WorkingDir, "/opt/"+c.Project)}
 		if c.ComposeFile != "" {
 			compose["config_files"] = c.ComposeFile
 		}

@@ -19,6 +19,8 @@ type VMHomelab struct {
 	DockerGuest
 	// Failing is the URL of the site that returns 502, or "".
 	Failing string
+	// WithoutLogs turns log access off.
+	WithoutLogs bool
 }
 
 const (
@@ -101,6 +103,9 @@ func (h *VMHomelab) Scenario(t testing.TB) fixtures.Scenario {
 		}
 	}
 	h.addHost(entries, "102", "birch/qemu-docker-%s+102.inner.out")
+	if h.WithoutLogs {
+		delete(entries, "logs")
+	}
 	maps.Copy(entries, h.Entries)
 	return scenarios.Variant(t, "cost-vm-and-docker", entries)
 }

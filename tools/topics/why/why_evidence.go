@@ -28,7 +28,7 @@ func (r *DiagnosisReport) addEvidence(w *TraceSource, t locate.Target, outcome t
 	concurrent.Together(
 		func() {
 			facts.Histories = concurrent.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
-				return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host)}
+				return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host, stop.Target.Services...)}
 			})
 		},
 		func() { unread = w.readSettings(&facts, machines) },
