@@ -1,30 +1,29 @@
 package trace
 
 import (
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"pvelens/tools/collect/hop"
 	"pvelens/tools/collect/locate"
-	"pvelens/tools/collect/stackread"
-	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/collect/pathsearch"
+	"pvelens/tools/collect/recent"
+	"pvelens/tools/concurrent"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/symptom"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/parse/procfs"
-	"pvelens/tools/parse/stackfiles"
-	"pvelens/tools/parse/workload"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
 
-// A bind mount follows its source when that is moved, so its holder works until the next start. No command takes a
-// free path, so what is known of a source comes from mount tables and from searches of the usual places.
+// A bind mount follows its source when that is moved, so its holder works until the next start.
 
 // systemSources are provided by the system, and nobody moves them.
 var systemSources = []string{
@@ -33,7 +32,8 @@ var systemSources = []string{
 }
 
 func isOwnBind(m parse.ContainerMount) bool {
-	return m.Type == "bind" && path.IsAbs(m.Source) && m.Source != "/" && !model.BelowAny(m.Source, systemSources)
+	isOfSystem := m.Source == "/" || model.BelowAny(m.Source, systemSources) && !model.Below(m.Source, "/usr/local")
+	return m.Type == "bind" && path.IsAbs(m.Source) && !isOfSystem
 }
 
 // checkGuestSources observes a bind mount of an LXC guest whose source on the node has been moved. Proxmox VE
@@ -93,7 +93,7 @@ func (w *walk) checkContainerSources() {
 	holders := show.Only(show.Each(w.scope(), m.Listed), func(s services.Service) bool {
 		return s.Container != nil && slices.ContainsFunc(s.Container.Mounts, isOwnBind) && (s.State == services.Running || !w.target.IsMachine())
 	})
-	// A share that does not respond would block the searches.
+	// A share that does not respond would block the search.
 	if len(holders) == 0 || w.world.Effort != hop.MayFail || w.has(impact.Mounts, Broken, Suspect) {
 		return
 	}
@@ -105,7 +105,7 @@ func (w *walk) checkContainerSources() {
 			if state == sourceRenewed && !w.isFailing() {
 				state = sourceUnknown
 			}
-			if state == sourcePresent && w.isFailing() && w.world.Session.Judged.Sub(s.StartedAt) < 24*time.Hour && view.mayBeCreated(mount) {
+			if state == sourcePresent && w.isFailing() && view.mayBeCreated(s, mount, w.world.Session.Judged) {
 				bare = show.AppendOnce(bare, show.ID(show.Clean(mount.Source)))
 			}
 			if state == sourceUnknown {
@@ -157,119 +157,88 @@ const (
 
 // A sourceView is what can be seen of the sources of mounts in one machine.
 type sourceView struct {
-	root  int
-	files map[workload.Location]workload.FileStatus
-	// tables holds those of an LXC guest and of its containers.
-	tables map[procfs.PID][]parse.GuestMount
-	// stackFiles searches for Compose files, and so finds the symlinks that files leaves out.
-	stackFiles func() stackfiles.Search
+	paths datapaths.Search
+	// ownTable is that of an LXC guest, and tables has those of its containers.
+	ownTable []parse.GuestMount
+	tables   map[procfs.PID][]parse.GuestMount
 }
 
 func (w *World) viewSources(m *locate.Machine, holders []services.Service) sourceView {
-	v := sourceView{root: 1, tables: map[procfs.PID][]parse.GuestMount{}, stackFiles: func() stackfiles.Search { return stackfiles.Search{} }}
+	v := sourceView{tables: map[procfs.PID][]parse.GuestMount{}}
 	place := m.DockerPlace()
 	if place == nil {
 		return v
 	}
-	if m.Kind == services.LXC {
-		v.root = int(m.InitPID)
-	}
-	pids := []procfs.PID{procfs.PID(v.root)}
+	pids := []procfs.PID{m.InitPID}
+	var paths []string
 	for _, s := range holders {
 		if s.PID != 0 && len(pids) <= mostMountTables {
 			pids = append(pids, s.PID)
 		}
+		if c := *s.Container; c.IsOfRootDocker() {
+			sources := show.Each(show.Only(c.Mounts, isOwnBind), func(mount parse.ContainerMount) string { return mount.Source })
+			paths = slices.Concat(paths, sources, ownComposeFiles(c), recent.ProjectPaths(c)) // the last for the evidence, in the same round
+		}
 	}
-	for i, table := range w.MountTables(m, pids) {
-		v.tables[pids[i]] = table
-	}
-	if v.root != 0 {
-		v.files = workloadread.Query{Session: w.Session.Isolated(), Place: place}.Files(show.Each(pids, func(pid procfs.PID) int { return int(pid) }))
-	}
-	v.stackFiles = sync.OnceValue(func() stackfiles.Search { return stackread.Search(w.Session, place).Files })
+	concurrent.Together(
+		func() { v.paths = pathsearch.Read(w.Session.Isolated(), place, m.Mounts, paths) },
+		func() {
+			for i, table := range w.MountTables(m, pids) {
+				v.tables[pids[i]] = table
+			}
+		},
+	)
+	v.ownTable = v.tables[m.InitPID]
 	return v
 }
 
 func (v sourceView) stateOf(s services.Service, mount parse.ContainerMount) sourceState {
 	source := path.Clean(mount.Source)
-	isHeld, isKnown := v.holds(s, mount)
+	resolved, presence := v.paths.Resolve(source)
+	isHeld, isKnown := v.holds(s, resolved, mount.Destination)
+	isOrphaned := v.hasLostComposeFile(*s.Container, source)
 	switch {
-	case isHeld || v.has(source) && !isKnown:
-		if v.hasLostComposeFile(*s.Container, source) {
-			return sourceRenewed
-		}
-		return sourcePresent
-	case v.lacks(s, mount):
+	case isHeld || presence == datapaths.Present && !isKnown:
+		return show.Either(isOrphaned, sourceRenewed, sourcePresent)
+	case presence == datapaths.Missing:
 		return sourceGone
-	case isKnown && (v.has(source) || v.hasNoSymlink(source)):
+	case presence == datapaths.Present && resolved == source: // a symlink may only have been changed
 		return sourceMoved
-	case v.hasLostComposeFile(*s.Container, source):
+	case isOrphaned:
 		return sourceOrphaned
 	}
 	return sourceUnknown
 }
 
-func (v sourceView) has(name string) bool {
-	_, found := v.files[workload.Location{PID: v.root, Path: name}]
-	return found
+// mayBeCreated reports whether a source is a directory as Docker makes it, and has stayed empty since a recent start.
+func (v sourceView) mayBeCreated(s services.Service, mount parse.ContainerMount, now time.Time) bool {
+	const lately = 24 * time.Hour
+	status, isPresent := v.paths.StatusOf(mount.Source)
+	isAsDockerMakesIt := isPresent && status.Mode == fs.ModeDir|0o755 && status.UID == 0
+	mayBeUntouched := status.BornAt.IsZero() || status.BornAt.Equal(status.ModifiedAt)
+	return isAsDockerMakesIt && mayBeUntouched && now.Sub(s.StartedAt) < lately && now.Sub(status.ModifiedAt) < lately
 }
 
-// mayBeCreated reports whether a source is a directory as Docker makes it, in which the search has seen nothing.
-func (v sourceView) mayBeCreated(mount parse.ContainerMount) bool {
-	source := path.Clean(mount.Source)
-	status, root := v.files[workload.Location{PID: v.root, Path: source}], v.files[workload.Location{PID: v.root, Path: "/"}]
-	return status.Type == "directory" && status.Mode == "0755" && status.UID == root.UID && !v.hasEntered(source)
-}
-
-// holds reports whether a running container has what is now at the path of a source. A symlink on that path
-// makes it false too.
-func (v sourceView) holds(s services.Service, mount parse.ContainerMount) (isHeld, isKnown bool) {
-	held := topMount(v.tables[s.PID], path.Clean(mount.Destination))
-	var below parse.GuestMount
-	for _, m := range v.tables[procfs.PID(v.root)] {
-		if model.Below(mount.Source, m.Target) && len(m.Target) >= len(below.Target) {
-			below = m
-		}
-	}
-	if held == nil || held.Device != below.Device || strings.HasSuffix(held.Root, "//deleted") {
+// holds reports whether a running container has at a destination what is now at a path. An unknown symlink on that
+// path makes it false too.
+func (v sourceView) holds(s services.Service, name, destination string) (isHeld, isKnown bool) {
+	held := topMount(v.tables[s.PID], path.Clean(destination))
+	below := model.MountAt(name, v.ownTable)
+	if held == nil || below == nil || held.Device != below.Device || strings.HasSuffix(held.Root, "//deleted") {
 		return false, false
 	}
-	return held.Root == path.Join(below.Root, strings.TrimPrefix(mount.Source, below.Target)), true
-}
-
-// lacks reports whether the listing would have had a source, or a directory above it.
-func (v sourceView) lacks(s services.Service, mount parse.ContainerMount) bool {
-	missing := path.Clean(mount.Source)
-	if v.has(missing) || !v.has("/") {
-		return false
-	}
-	isDirectory := v.files[workload.Location{PID: int(s.PID), Path: path.Clean(mount.Destination)}].Type == "directory"
-	for !v.has(path.Dir(missing)) {
-		missing, isDirectory = path.Dir(missing), true
-	}
-	return (isDirectory || workload.ListsFile(missing)) && v.hasEntered(path.Dir(missing)) && v.hasNoSymlink(missing)
-}
-
-// hasEntered is false for a directory that is a mount point or too deep for the search, and for an empty one.
-func (v sourceView) hasEntered(directory string) bool {
-	for file := range v.files {
-		if file.PID == v.root && file.Path != directory && path.Dir(file.Path) == directory {
-			return true
-		}
-	}
-	return false
-}
-
-// hasNoSymlink is false unless the search for Compose files has followed a path as far as it exists.
-func (v sourceView) hasNoSymlink(name string) bool {
-	file := path.Join(name, "pvelens.yaml") // any name that it would report
-	return stackfiles.IsSearched(file) && v.stackFiles().Lacks(file)
+	return held.Root == path.Join(below.Root, strings.TrimPrefix(name, below.Target)), true
 }
 
 func (v sourceView) hasLostComposeFile(c model.Container, source string) bool {
-	own := show.Only(c.ConfigFiles, func(file string) bool { return model.Below(file, c.WorkingDir) })
-	if c.HasManagerPaths || c.WorkingDir == "" || len(own) == 0 || !model.Below(source, c.WorkingDir) || slices.ContainsFunc(own, v.has) {
-		return false
+	own := ownComposeFiles(c)
+	return len(own) > 0 && model.Below(source, c.WorkingDir) && len(show.Only(own, v.paths.Lacks)) == len(own)
+}
+
+// ownComposeFiles returns those in the folder of a container's project.
+func ownComposeFiles(c model.Container) []string {
+	if c.HasManagerPaths || c.WorkingDir == "" {
+		return nil
 	}
-	return !slices.ContainsFunc(own, func(file string) bool { return !stackfiles.IsSearched(file) || !v.stackFiles().Lacks(file) })
+	return show.Only(c.ConfigFiles, func(file string) bool { return model.Below(file, c.WorkingDir) })
 }

@@ -6,14 +6,16 @@ import (
 	"testing"
 
 	"pvelens/tools/model/impact"
+	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/why"
 )
 
-// listing is what the search for the owners of mounts prints for some paths below the root of a process.
-func listing(pid int, paths string) (out string) {
-	for name := range strings.FieldsSeq("/ /opt /opt/other " + paths) {
-		out += fmt.Sprintf("d 755 0 0 /proc/%d/root%s\n", pid, name)
+// listing is what the search for paths prints for some old directories. One that ends in @ is another disk's mount point.
+func listing(paths string) (out string) {
+	for name := range strings.FieldsSeq("/ /opt " + paths) {
+		name, isMount := strings.CutSuffix(name, "@")
+		out += fmt.Sprintf("path 755 0 0 %s 1 1 1 root directory %s\n", show.Either(isMount, "8", "7"), name)
 	}
 	return out
 }
@@ -27,20 +29,22 @@ func bindToWiki(g *harness.DockerGuest, source string) {
 
 func TestMountsAreFineOnlyIfTheirSourcesWereSeen(t *testing.T) {
 	t.Parallel()
-	const gone = "gone /opt/wiki/compose.yaml\n"
-	for name, c := range map[string]struct{ source, paths, stacks, want string }{
-		"present":                 {"/opt/wiki/data", "/opt/wiki /opt/wiki/data /opt/wiki/compose.yaml", "", ""},
-		"its folder was moved":    {"/opt/wiki/data", "/opt/wiki.old /opt/wiki.old/data", gone, "mounts /opt/wiki/data, which is gone"},
-		"its file was removed":    {"/opt/wiki/app.toml", "/opt/wiki /opt/wiki/compose.yaml", "", "mounts /opt/wiki/app.toml, which is gone"},
-		"moved on a further disk": {"/opt/wiki/data", "/opt/wiki", gone, "from a folder that has lost its Compose file"},
-		"it may be a file":        {"/opt/wiki/token", "/opt/wiki /opt/wiki/compose.yaml", "", `"unchecked":"mounts`},
-		"out of reach":            {"/tank/wiki/data", "/tank /opt/wiki /opt/wiki/compose.yaml", "", `"unchecked":"mounts`},
+	const project = "/opt/wiki /opt/wiki/compose.yaml "
+	for name, c := range map[string]struct{ source, paths, want string }{
+		"present":                  {"/opt/wiki/data", project + "/opt/wiki/data", ""},
+		"in an unusual place":      {"/tank/wiki", project + "/tank /tank/wiki", ""},
+		"its folder was moved":     {"/opt/wiki/data", "", "mounts /opt/wiki/data, which is gone"},
+		"its file was removed":     {"/opt/wiki/token", project, "mounts /opt/wiki/token, which is gone"},
+		"gone in an unusual place": {"/usr/local/wiki", project + "/usr /usr/local", "mounts /usr/local/wiki, which is gone"},
+		"without its Compose file": {"/opt/wiki/disk/data", "/opt/wiki /opt/wiki/disk@", "from a folder that has lost its Compose file"},
+		"a refused name":           {"/opt/wiki/my data", project, `"unchecked":"mounts`},
+		"out of reach":             {"/tank/wiki", project + "/tank@", `"unchecked":"mounts`},
 	} {
 		inLXC, inVM := harness.BehindNginx(), harness.NewVMHomelab(1)
 		bindToWiki(inLXC, c.source)
 		bindToWiki(&inVM.DockerGuest, c.source)
-		inLXC.Entries["birch/host-mount-owners.out"], inLXC.Entries[harness.EvidenceDir+"guest-103-stacks.txt"] = listing(1103, c.paths), c.stacks
-		inVM.Entries["birch/qemu-mount-owners+102.inner.out"], inVM.Entries[harness.EvidenceDir+"guest-102-stacks.txt"] = listing(1, c.paths), c.stacks
+		inLXC.Entries["birch/lxc-data-paths.out"] = listing(c.paths)
+		inVM.Entries["birch/qemu-data-paths+102.inner.out"] = listing(c.paths)
 		for kind, r := range map[string]*why.DiagnosisReport{"LXC": inLXC.Why(t), "VM": diagnose(t, inVM.Scenario(t), harness.WikiURL)} {
 			t.Run(name+" in "+kind, func(t *testing.T) {
 				wantInAnswer(t, r.Conclusion, r.Conclusion.Kind, c.want)
@@ -56,8 +60,8 @@ func TestASymlinkIsNoMissingSource(t *testing.T) {
 	t.Parallel()
 	g := harness.BehindNginx()
 	bindToWiki(g, "/opt/wiki/data")
-	g.Entries["birch/host-mount-owners.out"] = listing(1103, "")
-	g.Entries["birch/lxc-compose-files.out"] = " / ext4 \nunsearched /opt/wiki\n"
+	g.Entries["birch/lxc-data-paths.out"] = listing("/mnt /mnt/nas@") +
+		"path 777 0 0 7 1 1 1 root symbolic link /opt/wiki\n" + `lrwxrwxrwx 1 0 0 9 Jan  9 13:31 "/opt/wiki" -> "/mnt/nas/wiki"` + "\n"
 	if r := g.Why(t); !strings.Contains(r.Conclusion.Unchecked, "mounts") || !r.Conclusion.IsHealthy() || r.Conclusion.Next != nil {
 		t.Error(firstScreen(r))
 	}
@@ -79,13 +83,14 @@ func TestAMountPointWhoseSourceWasMovedOnTheNode(t *testing.T) {
 
 func TestASourceThatDockerMayHaveCreatedIsNotFine(t *testing.T) {
 	t.Parallel()
-	for content, isDoubted := range map[string]bool{"": true, "/opt/wiki/data/pages": false} {
+	const justNow = "9999999999"
+	for times, isDoubted := range map[string]bool{justNow + " " + justNow: true, "W " + justNow: true, "1 " + justNow: false, "1 1": false} {
 		g := harness.BehindNginx()
 		bindToWiki(g, "/opt/wiki/data")
 		g.Entries["probes"] = "* * 404\n"
-		g.Entries["birch/host-mount-owners.out"] = listing(1103, "/opt/wiki /opt/wiki/compose.yaml /opt/wiki/data "+content)
+		g.Entries["birch/lxc-data-paths.out"] = listing("/opt/wiki /opt/wiki/compose.yaml") + "path 755 0 0 7 " + times + " 1 root directory /opt/wiki/data\n"
 		if r := g.Why(t); strings.Contains(fmt.Sprint(r.Path), "mounts unknown Docker may have created /opt/wiki/data") != isDoubted {
-			t.Errorf("with %q: %s\n%v", content, firstScreen(r), r.Path)
+			t.Errorf("with %q: %s\n%v", times, firstScreen(r), r.Path)
 		}
 	}
 }
