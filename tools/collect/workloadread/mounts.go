@@ -1,13 +1,13 @@
 package workloadread
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestos"
+	"pvelens/tools/collect/pathsearch"
 	"pvelens/tools/collect/treesearch"
 	"pvelens/tools/collect/vm"
 	"pvelens/tools/model"
@@ -55,11 +55,33 @@ func (q Query) MountOwners() (r workloads.Report, err error) {
 	}
 	q.miss(err)
 	r.Mounts = append([]workloads.Mount{}, workloads.Mounts(containers, roots, files, q.Place.Config)...)
-	if err == nil && slices.ContainsFunc(r.Mounts, func(m workloads.Mount) bool { return m.UID == nil }) {
-		r.Notes = append(r.Notes, "A missing owner is not known: pvelens takes no free path, "+
-			"and searches only the usual places on the machine and in running containers.")
+	if err != nil {
+		return r, nil
+	}
+	q.addUnseenOwners(r.Mounts, containers)
+	if slices.ContainsFunc(r.Mounts, func(m workloads.Mount) bool { return m.UID == nil }) {
+		r.Notes = append(r.Notes, "A missing owner is not known: the source is gone, is on a share or a disk that may sleep, "+
+			"has an unusual name, or is not one of root's Docker.")
 	}
 	return r, nil
+}
+
+// addUnseenOwners asks for the sources that are neither in a usual place nor seen in a running container.
+func (q Query) addUnseenOwners(mounts []workloads.Mount, containers []model.Container) {
+	var sources []string
+	for _, m := range mounts {
+		isHolder := func(c model.Container) bool { return c.Name == m.Container && c.IsOfRootDocker() }
+		if m.UID == nil && slices.ContainsFunc(containers, isHolder) {
+			sources = append(sources, m.Source)
+		}
+	}
+	found := pathsearch.Read(q.Session, q.Place, nil, sources)
+	for i, m := range mounts {
+		status, isPresent := found.StatusOf(m.Source)
+		if isPresent && m.UID == nil {
+			mounts[i].SetStatusInGuest(status, show.Either(q.isLXC(), q.Place.Config, nil))
+		}
+	}
 }
 
 func (q Query) isLXC() bool { return q.Place.Guest != nil && q.Place.Guest.Type == "lxc" }
@@ -137,18 +159,4 @@ func (q Query) searchBesideShares(files owners, roots workloads.Roots, container
 		return nil
 	}
 	return session.Wrapf(rest.Err(), "%s", q.Place.Name())
-}
-
-// Files returns the directories and configuration files that processes see in the usual places of mounts. For an
-// LXC guest, the PIDs are those of its node. It is empty if the search fails.
-func (q Query) Files(pids []int) map[workload.Location]workload.FileStatus {
-	type key struct{ machine, pids string }
-	files, _ := session.Once(q.Session, key{q.Place.Place.Subject(""), fmt.Sprint(pids)}, func() (owners, error) {
-		files := owners{}
-		if q.Place.Guest != nil && q.Place.Reach() != nil || q.searchRoots(files, pids) != nil {
-			return nil, nil // what is missing from a part proves nothing
-		}
-		return files, nil
-	})
-	return files
 }

@@ -2,7 +2,9 @@ package workloads
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -10,6 +12,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/parse/datapaths"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/workload"
 )
@@ -96,22 +99,56 @@ func (m *Mount) setStatus(status workload.FileStatus, lxc *parse.GuestConfig) {
 	}
 }
 
+var typeNames = map[fs.FileMode]string{0: "file", fs.ModeDir: "directory", fs.ModeSocket: "socket", fs.ModeNamedPipe: "pipe", fs.ModeDevice: "device"}
+
+// SetStatusInGuest takes what the machine itself has shown of the source. lxc is its configuration, or nil.
+func (m *Mount) SetStatusInGuest(status datapaths.Status, lxc *parse.GuestConfig) {
+	m.Type, m.Mode, m.UID, m.GID = typeNames[status.Mode.Type()], status.Octal, &status.UID, &status.GID
+	uid, hasUID := idOnNode(lxc, 'u', status.UID)
+	gid, hasGID := idOnNode(lxc, 'g', status.GID)
+	if hasUID && hasGID && (uid != status.UID || gid != status.GID) {
+		m.OwnerOnNode = fmt.Sprintf("%d:%d", uid, gid)
+	}
+}
+
+// nobody is how a guest sees each ID that is not mapped.
+const nobody = 65534
+
 func idInGuest(lxc *parse.GuestConfig, kind rune, onNode int64) int64 {
-	if lxc == nil || !lxc.Current.Unprivileged && len(lxc.Current.IDMaps) == 0 {
-		return onNode
-	}
-	ranges := lxc.Current.IDMaps
-	if len(ranges) == 0 {
-		ranges = []string{"u 0 100000 65536", "g 0 100000 65536"}
-	}
-	for _, line := range ranges {
-		var mapped rune
-		var inside, outside, count int64
-		_, err := fmt.Sscanf(line, "%c %d %d %d", &mapped, &inside, &outside, &count)
-		if err == nil && mapped == kind && onNode >= outside && onNode-outside < count {
-			return inside + onNode - outside
+	for _, r := range idRanges(lxc, kind) {
+		if onNode >= r.outside && onNode-r.outside < r.count {
+			return r.inside + onNode - r.outside
 		}
 	}
-	const nobody = 65534
 	return nobody
+}
+
+func idOnNode(lxc *parse.GuestConfig, kind rune, inGuest int64) (id int64, isKnown bool) {
+	for _, r := range idRanges(lxc, kind) {
+		if inGuest != nobody && inGuest >= r.inside && inGuest-r.inside < r.count {
+			return r.outside + inGuest - r.inside, true
+		}
+	}
+	return 0, false
+}
+
+type idRange struct{ inside, outside, count int64 }
+
+// idRanges returns how a guest's users (u) or groups (g) are mapped to those of its node.
+func idRanges(lxc *parse.GuestConfig, kind rune) (ranges []idRange) {
+	switch {
+	case lxc == nil || !lxc.Current.Unprivileged && len(lxc.Current.IDMaps) == 0:
+		return []idRange{{count: math.MaxInt64}}
+	case len(lxc.Current.IDMaps) == 0:
+		return []idRange{{outside: 100000, count: 65536}}
+	}
+	for _, line := range lxc.Current.IDMaps {
+		var mapped rune
+		var r idRange
+		_, err := fmt.Sscanf(line, "%c %d %d %d", &mapped, &r.inside, &r.outside, &r.count)
+		if err == nil && mapped == kind {
+			ranges = append(ranges, r)
+		}
+	}
+	return ranges
 }

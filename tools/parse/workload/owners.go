@@ -3,8 +3,6 @@ package workload
 import (
 	"regexp"
 	"strconv"
-
-	"pvelens/allowlist"
 )
 
 // A Location is a path as a process sees it.
@@ -39,8 +37,3 @@ func ParseOwners(out []byte) map[Location]FileStatus {
 	}
 	return files
 }
-
-var listedFile = regexp.MustCompile(`^` + allowlist.MountedFiles + `$`)
-
-// ListsFile reports whether the search for owners would print a regular file with a path, if it got there.
-func ListsFile(name string) bool { return listedFile.MatchString(name) }
