@@ -58,8 +58,6 @@ const (
 )
 
 const (
-	stackTrees = `opt|srv|home|root|mnt|data|docker|compose|stacks|apps?`
-
 	// composeMounts matches the path and type of a mount.
 	composeMounts = ` /[^ ]* [a-z][a-z0-9._-]* `
 

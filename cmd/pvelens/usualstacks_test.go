@@ -51,7 +51,7 @@ func TestVariablesOfAFileThatNeverRanFreeNothing(t *testing.T) {
 	}
 	prepared, example := withEnv(".env"), withEnv(".env.example")
 	for _, line := range []string{"ports free 103 8053 -q", "ip 10.20.0.53 -q"} {
-		prepared.expect(line, exitIncomplete, "/opt/new/compose.yaml", "write it out, or move")
+		prepared.expect(line, exitIncomplete, "/opt/new/compose.yaml", "write it out", "--checked-files 103:/opt/new/compose.yaml")
 		example.expect(line, exitOK)
 	}
 }
@@ -59,12 +59,12 @@ func TestVariablesOfAFileThatNeverRanFreeNothing(t *testing.T) {
 func TestAnUnknownDifferenceSaysWhy(t *testing.T) {
 	t.Parallel()
 	lab := newShopLab(t, "", map[string]string{
-		"birch/root/evidence/guest-103-files/opt/shop/compose.yaml": "include:\n  - /var/www/shop.yaml\n",
+		"birch/root/evidence/guest-103-files/opt/shop/compose.yaml": "include:\n  - /var/www/a+b/shop.yaml\n",
 	})
 	for _, line := range []string{"stacks", "stacks shop", "stacks --differs"} {
-		lab.expect(line, exitOK, "Not compared", "/var/www/shop.yaml is outside")
+		lab.expect(line, exitOK, "Not compared", "a+b/shop.yaml", "does not accept")
 	}
-	lab.expect("stacks --json", exitOK, `"differs_unknown":{"cause":"outside_search","file":"/var/www/shop.yaml"`, `!"differs":`)
+	lab.expect("stacks --json", exitOK, `"differs_unknown":{"cause":"outside_search","file":"/var/www/a+b/shop.yaml"`, `!"differs":`)
 	newShopLab(t, "gone /opt/shop/compose.yaml\n", nil).expect("stacks", exitOK, "File missing shop: /opt/shop/compose.yaml")
 }
 

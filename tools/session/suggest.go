@@ -2,8 +2,8 @@ package session
 
 import (
 	"slices"
+	"strings"
 
-	"pvelens/tools/desktop"
 	"pvelens/tools/show"
 )
 
@@ -34,5 +34,5 @@ func (s *Session) InitCommand(flags string) string {
 	if s.Source != "" { // init changes neither the demo nor a recording
 		return line
 	}
-	return show.Join(" ", line, desktop.Current.Line(s.ProfileFlags()...))
+	return show.Join(" ", line, strings.Join(s.ProfileFlags(), " ")) // a profile's name needs no quotes
 }

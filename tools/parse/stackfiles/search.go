@@ -150,8 +150,8 @@ func (out printed) stopsBelow(start string) []string {
 	entered := out.enteredDirectories()
 	for mount, filesystem := range out.mounts {
 		_, isSteered := out.directories[mount]
-		isBound := entered[mount] && filesystem == out.mounts[start]
-		if !isSteered && !isBound && mount != start && mount != startOf(mount) {
+		mayBeBound := (entered[mount] || isSteered) && filesystem == out.mounts[start] // for a steered one, the device tells
+		if !mayBeBound && mount != start && mount != startOf(mount) {
 			stops = append(stops, mount)
 		}
 	}
