@@ -54,8 +54,11 @@ func (b *Book) doubtStackFiles(r stackread.Runtime) {
 		b.missWithin(r, stackstate.DockerLANs, "the files in "+r.Name()+": "+stackread.DeniedSearch)
 	}
 	for _, c := range r.Concerns(stackstate.Address) {
-		if c.Cause != stackstate.NoSearch {
-			b.missWithin(r, c.Scope, c.Subject()+" in "+r.Name()+": "+r.Explain(b.s, c))
+		if c.Cause == stackstate.NoSearch {
+			continue
+		}
+		for _, text := range r.Explain(b.s, c, c.Subject()+" in "+r.Name()) {
+			b.missWithin(r, c.Scope, text)
 		}
 	}
 }

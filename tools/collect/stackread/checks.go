@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/desktop"
+	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/session"
 )
@@ -32,9 +33,9 @@ func (r Runtime) Concerns(v stackstate.Value) []stackstate.Concern {
 	return stackstate.Concerns(v, r.Stacks, r.Naming)
 }
 
-// Explain words one of [Runtime.Concerns], for a sentence that has named its subject.
-func (r Runtime) Explain(s *session.Session, c stackstate.Concern) string {
-	return c.Text(func(path string) string {
+// Explain words one of [Runtime.Concerns]. Each text begins with its subject.
+func (r Runtime) Explain(s *session.Session, c stackstate.Concern, subject string) []string {
+	return model.Prefixed(subject+": ", c.Texts(func(path string) string {
 		return s.InitCommand("--checked-files " + desktop.Current.Line(machineOf(r.DockerPlace)+":"+path))
-	})
+	}))
 }

@@ -71,14 +71,12 @@ func (c Concern) Subject() string {
 	return show.Either(len(c.Stacks) == 1, "stack ", "stacks ") + show.Few(show.IDs(c.Stacks))
 }
 
-// Text says what was not read, and how to change that. checkCommand returns the command that declares a path as checked.
-func (c Concern) Text(checkCommand func(path string) string) string {
+// Texts say what was not read with any edit that would change that, and how to do without. They are apart so that no
+// limit on the length of a text cuts the command. checkCommand returns the one that declares a path as checked.
+func (c Concern) Texts(checkCommand func(path string) string) []string {
 	problem, fixes := c.problem()
-	declare := "if you know that it takes no other " + show.Either(c.value == Port, "port", "address") + ", run `" + checkCommand(c.commonPath()) + "`"
-	if fixes == "" {
-		return problem + "; " + declare
-	}
-	return problem + "; " + fixes + "; or, " + declare
+	takes := show.Either(len(c.files) > 1 || len(c.Stacks) > 1, "they take", "it takes") + " no other " + show.Either(c.value == Port, "port", "address")
+	return []string{show.Join("; ", problem, fixes), "if you know that " + takes + ", run `" + checkCommand(c.commonPath()) + "`"}
 }
 
 func (c Concern) problem() (problem, fixes string) {

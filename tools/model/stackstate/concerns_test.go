@@ -14,7 +14,7 @@ import (
 func portConcerns(f Facts) []string {
 	stacks := f.Stacks()
 	return show.Each(Concerns(Port, stacks, f.Naming(stacks)), func(c Concern) string {
-		return c.Subject() + ": " + c.Text(func(path string) string { return "check " + path })
+		return c.Subject() + ": " + strings.Join(c.Texts(func(path string) string { return "check " + path }), "; ")
 	})
 }
 

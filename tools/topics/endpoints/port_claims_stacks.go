@@ -35,7 +35,7 @@ func doubtsAboutFiles(s *session.Session, r stackread.Runtime) (doubts []string)
 		return []string{"removed stacks and unapplied edits: the search for Compose files did not finish; try again"}
 	}
 	for _, c := range r.Concerns(stackstate.Port) {
-		doubts = append(doubts, c.Subject()+": "+r.Explain(s, c))
+		doubts = append(doubts, r.Explain(s, c, c.Subject())...)
 	}
 	return doubts
 }
