@@ -64,11 +64,11 @@ const (
 	// volumesOnDemand matches an automount that a start in Docker's volumes would trigger.
 	volumesOnDemand = ` /var(/lib(/docker(/volumes)?)?|/snap[^ ]*)? autofs `
 
-	// The device and inode tell which file a symlink leads to. BusyBox prints no fraction of a
-	// second, and no time of birth.
-	foundFormat      = `file %.9Y %d %i %.9Z %s %n`
-	targetFormat     = `target %.9Y %d %i %.9Z %s %n`
-	datedFormat      = `dated %.9Y %d %i %.9Z %s %n`
+	// The device and inode tell which file a symlink leads to, and the owner and mode tell chown
+	// from an edit. BusyBox prints no fraction of a second, and no time of birth.
+	foundFormat      = `file %.9Y %d %i %.9Z %s %u:%g:%a %n`
+	targetFormat     = `target %.9Y %d %i %.9Z %s %u:%g:%a %n`
+	datedFormat      = `dated %.9Y %d %i %.9Z %s %u:%g:%a %n`
 	enteredFormat    = `directory %.9Y %d %.9Z %W %n`
 	unsearchedFormat = `unsearched %Y %n`
 	excludesFormat   = `excludes %s %n`

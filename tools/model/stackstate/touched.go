@@ -31,7 +31,7 @@ func (f Facts) withTouches(inputs []input, beside []model.Container) []input {
 // the file with these containers can tell them apart, and also notices what no change time shows any more.
 func (f Facts) lastTouch(file stackfiles.File, beside []model.Container) (last stackfiles.Change) {
 	earlier, wasSeen := f.seenVersion(file.Path, beside)
-	if wasSeen && earlier.Version == file.Version {
+	if wasSeen && earlier.isStill(file) {
 		return last
 	}
 	changes := f.Files.ChangesOnTheWay(file.Path)

@@ -13,8 +13,16 @@ import (
 type SeenVersion struct {
 	Path    string             `json:"path"`
 	Version stackfiles.Version `json:"version"`
+	// ChangedAt and Access are those of the file when it was last seen.
+	ChangedAt time.Time         `json:"changed_at"`
+	Access    stackfiles.Access `json:"access"`
 	// Until is the time of the stack's newest container when this was last known.
 	Until time.Time `json:"until"`
+}
+
+// isStill reports whether a file has kept its contents. Only a new owner or mode excuses a new change time.
+func (v SeenVersion) isStill(file stackfiles.File) bool {
+	return v.Version == file.Version && (v.ChangedAt.Equal(file.ChangedAt) || v.Access != file.Access)
 }
 
 // seenVersion returns the version of a file with which an earlier call has seen one of some containers.
@@ -43,7 +51,7 @@ func (f Facts) versions(earlier []SeenVersion, services []model.Container) (all 
 		}
 		since, until := createdAt(slices.MinFunc(beside, byCreation)), createdAt(slices.MaxFunc(beside, byCreation))
 		for _, in := range show.Only(inputs, func(in input) bool { return in.Version != "" && !in.editedAt().After(since) }) {
-			all = append(all, SeenVersion{in.Path, in.Version, until})
+			all = append(all, SeenVersion{Path: in.Path, Version: in.Version, ChangedAt: in.ChangedAt, Access: in.Access, Until: until})
 		}
 	}
 	return append(all, show.Only(earlier, func(v SeenVersion) bool {

@@ -40,6 +40,7 @@ type status struct {
 	identity          string // the device and inode
 	size              int64
 	version           Version
+	access            Access
 }
 
 // splitOutput separates the lines of stat and of the mount table from grep's matches, which begin with a path.
@@ -156,7 +157,7 @@ func (p *printed) readLine(line string) {
 	}
 }
 
-// statusOf takes the modification time, device, inode, change time and size. An older recording lacks the last ones.
+// statusOf takes the modification time, device, inode, change time, size and access. An older recording lacks the last ones.
 func statusOf(numbers []string) (s status) {
 	if len(numbers) >= 1 {
 		s.modified = exactTime(numbers[0]).Truncate(time.Second)
@@ -170,6 +171,9 @@ func statusOf(numbers []string) (s status) {
 	if len(numbers) >= 5 {
 		s.size, _ = strconv.ParseInt(numbers[4], 10, 64) // without one, it is not too large
 		s.version = Version(numbers[2] + " " + numbers[4] + " " + numbers[0])
+	}
+	if len(numbers) >= 6 {
+		s.access = Access(numbers[5])
 	}
 	return s
 }

@@ -199,7 +199,7 @@ func (out printed) readFiles() (files []File) {
 	reader, byIdentity := tokenReader{portsLeft: mostPorts}, map[string]File{}
 	for _, name := range slices.Sorted(maps.Keys(out.files)) {
 		found := out.files[name]
-		file := File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, IsEnv: !yamlFiles().MatchString(name)}
+		file := File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, Access: found.access, IsEnv: !yamlFiles().MatchString(name)}
 		switch {
 		case out.unopened[name], found.size > largestScanned:
 		case !file.IsEnv:
@@ -216,7 +216,7 @@ func (out printed) readFiles() (files []File) {
 			link = File{IsEnv: isEnv}
 		}
 		link.Path, link.ModifiedAt, link.IsLink, link.Target = name, target.modified, true, link.Path
-		link.ChangedAt, link.Version = target.changed, target.version
+		link.ChangedAt, link.Version, link.Access = target.changed, target.version, target.access
 		if own := out.stops[name].modified; own.After(link.ModifiedAt) && link.IsDated() { // it may lead elsewhere since
 			link.ModifiedAt = own
 		}
@@ -224,7 +224,7 @@ func (out printed) readFiles() (files []File) {
 	}
 	for name, found := range out.dated {
 		if !IsInput(name) {
-			files = append(files, File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, IsEnv: true})
+			files = append(files, File{Path: name, ModifiedAt: found.modified, ChangedAt: found.changed, Version: found.version, Access: found.access, IsEnv: true})
 		}
 	}
 	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })

@@ -80,6 +80,9 @@ func steer(t *testing.T, id string, values []string, mount string, directories [
 
 func checkSearch(t *testing.T, id string, s Search, hasFilter bool) {
 	want := map[string]Fact[bool]{"/opt/big.yaml": {}, "/opt/other.yaml": {IsKnown: hasFilter}, "/opt/site.env": {}, "/opt/b/.env": {}, "/opt/a/compose.yaml": {}}
+	if id == "host-compose-files" { // where grep reads a whole directory, and this one has smaller files too
+		want["/opt/big.yaml"] = Fact[bool]{true, true}
+	}
 	for path, port := range map[string]int{"/opt/big.yaml": 8001, "/opt/site.env": 8002, "/opt/b/.env": 8002} {
 		file, _ := s.File(path)
 		if slices.Contains(file.Ports.Values, PortRange{port, port}) != hasFilter || (file.Ports.Coverage == Literal) != hasFilter {

@@ -33,6 +33,7 @@ type File struct {
 	// ChangedAt is when its inode last changed. It is zero in an older recording.
 	ChangedAt time.Time
 	Version   Version
+	Access    Access
 	IsLink    bool
 	// Target is the file that a symlink leads to, if the search has found it.
 	Target string
@@ -52,9 +53,12 @@ type File struct {
 	HasServices, HasVariables, NamesProfiles, DefinesLAN bool
 }
 
-// A Version has a file's inode, size and exact modification time. Any edit or replacement changes it, but no new owner
-// or mode does, nor a move. It is "" in an older recording.
+// A Version has a file's inode, size and exact modification time. A replacement changes it, and so does an edit, unless
+// that keeps the size and resets the time. No new owner or mode does, nor a move. It is "" in an older recording.
 type Version string
+
+// An Access has a file's owner, group and mode.
+type Access string
 
 // IsDated is false for the time that some package managers give to all their files.
 func (f File) IsDated() bool { return f.ModifiedAt.Unix() > 1 }
