@@ -108,3 +108,12 @@ func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
 		return values()
 	}
 }
+
+// OnceValue is [OnceValues] for one result.
+func OnceValue[T any](f func() T) func() T {
+	once := OnceValues(func() (T, struct{}) { return f(), struct{}{} })
+	return func() T {
+		value, _ := once()
+		return value
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"pvelens/tools/answer/guestfiles"
 	"pvelens/tools/collect"
@@ -243,7 +242,7 @@ func guestFilesOf(s *session.Session, inv *inventory.Inventory, p *docker.Docker
 		Backups: func() judge.BackupReport { return toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)) },
 	}
 	if !s.Profile.AllowsOnlyReports() {
-		request.Survey = sync.OnceValue(func() services.Host {
+		request.Survey = concurrent.OnceValue(func() services.Host {
 			return survey.GuestFor(s.Isolated(), p.Guest, []model.RuntimeAnswer{p.RuntimeAnswer}, func(model.Container) bool { return false })
 		})
 	}
