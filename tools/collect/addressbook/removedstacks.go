@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/workloadread"
+	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/show"
 )
@@ -19,11 +20,7 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 	b.ofStacks, b.inFiles = map[netip.Addr]bool{}, map[netip.Addr]string{}
 	for _, r := range runtimes {
 		b.doubtStackFiles(r)
-		for _, file := range r.Naming.Files {
-			for _, address := range file.Addresses.Values {
-				b.inFiles[address] = cmp.Or(b.inFiles[address], "the file "+show.ID(file.Path)+" in "+r.Name())
-			}
-		}
+		b.noteInFiles(r.Naming.Addresses(), r.Name())
 		var held []netip.Addr
 		for _, c := range r.Containers {
 			for _, n := range c.Networks {
@@ -42,6 +39,18 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 				}
 			}
 		}
+	}
+	for _, guest := range b.places {
+		if guest.Status != model.Running {
+			place := docker.NewDockerPlace(guest)
+			b.noteInFiles(docker.LoadAddressesInFiles(b.s, place), place.Name()+", when it last ran")
+		}
+	}
+}
+
+func (b *Book) noteInFiles(named []stackstate.NamedAddress, where string) {
+	for _, n := range named {
+		b.inFiles[n.Address] = cmp.Or(b.inFiles[n.Address], "the file "+show.ID(n.File)+" in "+where)
 	}
 }
 

@@ -160,7 +160,7 @@ func joinWithAnd(words []string) string {
 
 // doubtAbout names guests in one sentence. It returns "" unless they are all stopped.
 func doubtAbout(guests []*inventory.Place) string {
-	kind := show.Either(guests[0].Type == "qemu", "VM", "container")
+	kind := show.Either(guests[0].Type == "qemu", "VM", "guest")
 	for _, p := range guests {
 		if p.Status != model.Stopped {
 			return ""

@@ -24,6 +24,8 @@ type storedList struct {
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
 	// Search is where their files were last looked for.
 	Search *SearchPlan `json:"search,omitempty"`
+	// InFiles has the addresses that those files named, for the time when the machine is stopped.
+	InFiles []stackstate.NamedAddress `json:"in_files,omitempty"`
 }
 
 // A SearchPlan says where and how to search a machine for Compose files.

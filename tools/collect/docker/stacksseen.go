@@ -61,6 +61,20 @@ func RememberSearchPlan(s *session.Session, p *DockerPlace, plan containerhistor
 	}
 }
 
+// LoadAddressesInFiles returns those that the last complete search of a machine found. It sends nothing.
+func LoadAddressesInFiles(s *session.Session, p *DockerPlace) []stackstate.NamedAddress {
+	return containerhistory.ReadList(seenFile(s, p)).InFiles
+}
+
+// RememberAddressesInFiles is for the result of a complete search.
+func RememberAddressesInFiles(s *session.Session, p *DockerPlace, named []stackstate.NamedAddress) {
+	file := seenFile(s, p)
+	if list := containerhistory.ReadList(file); !slices.Equal(list.InFiles, named) {
+		list.InFiles = named
+		containerhistory.StoreList(s, file, list)
+	}
+}
+
 func changeStacks(s *session.Session, p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {
 	file := seenFile(s, p)
 	if file == "" {

@@ -54,7 +54,11 @@ func Of(s *session.Session, places []*docker.DockerPlace, patience composefiles.
 		f.SparedDisks = composefiles.SparedDisks(s, p, f.Files.Search)
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
 		stacks := f.Stacks()
-		return Runtime{p, stacks, isSearched, err, f.Naming(stacks), f.Files.Search}
+		naming := f.Naming(stacks)
+		if f.IsWhole && isSearched {
+			docker.RememberAddressesInFiles(s, p, naming.Addresses())
+		}
+		return Runtime{p, stacks, isSearched, err, naming, f.Files.Search}
 	})
 }
 

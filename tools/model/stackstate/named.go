@@ -2,6 +2,7 @@ package stackstate
 
 import (
 	"cmp"
+	"net/netip"
 	"path"
 	"regexp"
 	"slices"
@@ -17,6 +18,25 @@ type Naming struct {
 	Files []stackfiles.File
 	// Doubts has those of each file that belongs to no known stack, and may take a value that was not read.
 	Doubts []Doubts
+}
+
+// A NamedAddress has the first file that names it. It is stored.
+type NamedAddress struct {
+	Address netip.Addr `json:"address"`
+	File    string     `json:"file"`
+}
+
+// Addresses returns each address in the files once.
+func (n Naming) Addresses() (all []NamedAddress) {
+	isListed := map[netip.Addr]bool{}
+	for _, file := range n.Files {
+		for _, address := range file.Addresses.Values {
+			if !isListed[address] {
+				all, isListed[address] = append(all, NamedAddress{address, file.Path}), true
+			}
+		}
+	}
+	return all
 }
 
 // Naming takes the result of [Facts.Stacks].

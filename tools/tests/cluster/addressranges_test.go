@@ -213,7 +213,7 @@ func TestAStoppedContainerWhoseConfigurationDoesNotDecide(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newAddressLab(t)
 			l.guests[104] = &addressGuest{kind: "lxc", name: "old", status: "stopped", config: c.config}
-			l.ip("10.0.0.99", show.Either(c.isFree, "is free", "One stopped container could have it: old."))
+			l.ip("10.0.0.99", show.Either(c.isFree, "is free", "One stopped guest could have it: old."))
 		})
 	}
 }

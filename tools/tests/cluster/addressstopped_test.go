@@ -154,3 +154,15 @@ func TestDeclarationsThatEndTogetherHaveOneNotice(t *testing.T) {
 	l.rotateTasks()
 	l.ip("10.0.0.99", "does not apply to VM 201 (apps) and CT 104 (plex): for each, its node's task log")
 }
+
+func TestStoppingAGuestFreesNoAddressOfItsFiles(t *testing.T) {
+	t.Parallel()
+	l := newAddressLab(t)
+	l.runDocker("macvlan")
+	l.entries["pve1/root/evidence/guest-201-files/opt/dns/compose.yaml"] =
+		"services:\n  dns:\n    image: dns:1\n    networks:\n      lan:\n        ipv4_address: 10.0.0.77\n"
+	l.ip("10.0.0.77", "is reserved", "/opt/dns/compose.yaml")
+	l.stop(201)
+	l.ip("10.0.0.77", "is reserved", "/opt/dns/compose.yaml", "when it last ran")
+	l.ip("10.0.0.78", "is free")
+}

@@ -192,7 +192,7 @@ func TestDockerThatWasSeenWithoutKeyctlCastsDoubt(t *testing.T) {
 	l.ip("10.0.0.99", "is free")
 	l.task("vzstart", 101)
 	l.task("vzstart", 102)
-	l.ip("10.0.0.99", "One stopped container could have it: dns.")
+	l.ip("10.0.0.99", "One stopped guest could have it: dns.")
 }
 
 func TestAFailedStartIsNoRun(t *testing.T) {
