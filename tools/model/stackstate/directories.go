@@ -32,6 +32,7 @@ func (f Facts) Directories() []string {
 			files = append(files, file.Path)
 		}
 	}
+	files = append(files, f.includedOutsideSearch()...)
 	var steeredOnly, usual []string
 	for _, file := range files {
 		real, links := f.Files.Links.Follow(file)
@@ -50,6 +51,19 @@ func (f Facts) filesOfRemovedStacks() (files []string) {
 	for _, seen := range f.Seen {
 		if projects[seen.Name] == nil && !seen.HasManagerPaths {
 			files = append(files, pathsOf(seen.Directory, f.projectInputs(seen.Directory, seen.Files, seen.EnvFiles))...)
+		}
+	}
+	return files
+}
+
+// includedOutsideSearch returns what any Compose file includes from where only steering leads. A file that never ran
+// takes those ports and addresses too.
+func (f Facts) includedOutsideSearch() (files []string) {
+	for _, file := range show.Only(f.Files.Files, hasInclude) {
+		for _, in := range f.projectInputs(path.Dir(file.Path), []string{file.Path}, nil) {
+			if in.isCompose() && in.Path != file.Path && path.IsAbs(in.Path) && !stackfiles.IsSearched(in.Path) {
+				files = append(files, in.Path)
+			}
 		}
 	}
 	return files
