@@ -42,7 +42,7 @@ func (a *app) declareCheckedFiles(c *cobra.Command, o initOptions) error {
 		return err
 	}
 	s := a.narrowPage()
-	s.say(0, "Saved as checked_files. What pvelens cannot read of those files now casts no doubt on free ports and addresses, until it sees an edit.")
+	s.say(0, "Saved as checked_files. What pvelens cannot read of those files now casts no doubt on free ports and addresses. An edit ends that, but pvelens sees none on a share or outside its search.")
 	_, err = fmt.Fprint(a.out, s.String())
 	return err
 }

@@ -1,9 +1,14 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
 )
 
 // newUsualShopLab gives the stack shop variables, an env file and a base file. changes has the ages of those that were edited.
@@ -50,9 +55,10 @@ func TestVariablesOfAFileThatNeverRanFreeNothing(t *testing.T) {
 		})
 	}
 	prepared, example := withEnv(".env"), withEnv(".env.example")
-	for _, line := range []string{"ports free 103 8053 -q", "ip 10.20.0.53 -q"} {
-		prepared.expect(line, exitIncomplete, "/opt/new/compose.yaml", "write it out", "--checked-files 103:/opt/new/compose.yaml")
-		example.expect(line, exitOK)
+	for _, line := range []string{"ports free 103 8053", "ip 10.20.0.53"} {
+		prepared.expect(line+" -q", exitIncomplete, "/opt/new/compose.yaml", "write it out")
+		prepared.expect(line, exitIncomplete, "--checked-files 103:/opt/new/compose.yaml")
+		example.expect(line+" -q", exitOK)
 	}
 }
 
@@ -88,4 +94,23 @@ func TestDoctorNamesADamagedHistory(t *testing.T) {
 	lab.takeDown()
 	lab.expect("doctor", exitOK, "history", "is damaged")
 	lab.expect("ports free 103 8080 -q", exitFailed, "/opt/shop/compose.yaml names it")
+}
+
+func TestAFileThatNeverRanTakesThePortsThatItIncludes(t *testing.T) {
+	t.Parallel()
+	const files = "birch/root/evidence/guest-103-files"
+	lab := newShopLab(t, "", map[string]string{
+		files + "/opt/new/compose.yaml":      "include:\n  - /var/www/site/compose.yaml\n",
+		files + "/var/www/site/compose.yaml": "services:\n  web:\n    image: web:1\n    ports:\n      - 8053:80\n",
+	})
+	log := lab.watchSearches(func(c allowlist.Command, answer fixtures.Answer) fixtures.Answer {
+		if !slices.Contains(allowlist.DirectoriesIn(c.Values()["directories"][0]), "/var/www/site") {
+			answer.Stdout = bytes.ReplaceAll(answer.Stdout, []byte(" /var/www/site/compose.yaml\n"), []byte(" /opt/other.yaml\n"))
+		}
+		return answer
+	})
+	lab.expect("ports free 103 8053 -q", exitFailed, "/var/www/site/compose.yaml names it")
+	if sent := log.take(); len(sent) != 2 {
+		t.Errorf("sent %q, want a second search", sent)
+	}
 }

@@ -17,7 +17,7 @@ func NewUnknownDifference(cause UnknownCause, file string) *UnknownDifference {
 
 // UnknownOnOtherDisk is the case of [UnknownBehindStop] that the profile can change.
 func UnknownOnOtherDisk(mount string) *UnknownDifference {
-	reason := "an input is on " + show.ID(mount) + ", whose disk may be asleep; to read it anyway, add the guest to search_wake in the profile"
+	reason := "an input is on " + show.ID(mount) + ", whose disk may be asleep; " + `to read it anyway, add search_wake = ["VMID"] to the profile`
 	return &UnknownDifference{UnknownBehindStop, mount, reason}
 }
 
@@ -68,7 +68,7 @@ func (c UnknownCause) Reason(file string) string {
 	case UnknownWithoutEnv:
 		return "no env file sets the variables of " + file + ", so .env is missing or a shell has set them"
 	case UnknownOutsideSearch:
-		return file + " is not named like a YAML or env file, or has a path that the search does not accept"
+		return file + " is not named like a YAML or env file, or the search does not accept its path, which may have only letters, digits and ._-"
 	case UnknownBehindStop:
 		return "an input is behind " + file + ", a share, mount or symlink that the search does not enter"
 	case UnknownByInputs:

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/session"
+	"pvelens/tools/show"
 )
 
 // machineOf names a machine as an entry of checked_files does.
@@ -33,9 +34,18 @@ func (r Runtime) Concerns(v stackstate.Value) []stackstate.Concern {
 	return stackstate.Concerns(v, r.Stacks, r.Naming)
 }
 
-// Explain words one of [Runtime.Concerns]. Each text begins with its subject.
+// Explain words one of [Runtime.Concerns] after its subject. If the limit on a text's length would cut the command
+// that settles it, that gets a text of its own.
 func (r Runtime) Explain(s *session.Session, c stackstate.Concern, subject string) []string {
-	return model.Prefixed(subject+": ", c.Texts(func(path string) string {
-		return s.InitCommand("--checked-files " + desktop.Current.Line(machineOf(r.DockerPlace)+":"+path))
-	}))
+	texts := c.Texts(func(paths []string) string {
+		var words []string
+		for _, path := range paths {
+			words = append(words, "--checked-files", machineOf(r.DockerPlace)+":"+path)
+		}
+		return s.InitCommand(desktop.Current.Line(words...))
+	})
+	if whole := subject + ": " + strings.Join(texts, "; "); len(whole) <= show.MaxText {
+		return []string{whole}
+	}
+	return model.Prefixed(subject+": ", texts)
 }

@@ -4,8 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode"
 
-	"pvelens/allowlist"
 	"pvelens/tools/model"
 	"pvelens/tools/model/dataloss"
 	"pvelens/tools/show"
@@ -71,12 +71,12 @@ func (c Concern) Subject() string {
 	return show.Either(len(c.Stacks) == 1, "stack ", "stacks ") + show.Few(show.IDs(c.Stacks))
 }
 
-// Texts say what was not read with any edit that would change that, and how to do without. They are apart so that no
-// limit on the length of a text cuts the command. checkCommand returns the one that declares a path as checked.
-func (c Concern) Texts(checkCommand func(path string) string) []string {
+// Texts say what was not read with any edit that would change that, and how to do without.
+// checkCommand returns the command that declares paths as checked.
+func (c Concern) Texts(checkCommand func(paths []string) string) []string {
 	problem, fixes := c.problem()
 	takes := show.Either(len(c.files) > 1 || len(c.Stacks) > 1, "they take", "it takes") + " no other " + show.Either(c.value == Port, "port", "address")
-	return []string{show.Join("; ", problem, fixes), "if you know that " + takes + ", run `" + checkCommand(c.commonPath()) + "`"}
+	return []string{show.Join("; ", problem, fixes), "if you know that " + takes + ", run `" + checkCommand(c.pathsToCheck()) + "`"}
 }
 
 func (c Concern) problem() (problem, fixes string) {
@@ -95,7 +95,7 @@ func (c Concern) problem() (problem, fixes string) {
 	case FileOnOtherDisk:
 		return model.UnknownOnOtherDisk(c.files[0]).Reason, ""
 	case InputsNotRead:
-		return "which further files " + file + " uses could not be read", "name them by plain paths"
+		return "which further files " + file + " uses could not be read", "name them without variables or spaces, and like YAML or env files"
 	case LinkNotRead:
 		return file + " is a symlink to a file that is on a share, or not named like a YAML or env file", ""
 	case NoFilter:
@@ -108,12 +108,28 @@ func (c Concern) problem() (problem, fixes string) {
 	return file + " has " + value + " whose value could not be read", "write it out" + orRemedy
 }
 
-// commonPath returns the longest path that holds all its files, and needs no quotes in a command.
-func (c Concern) commonPath() string {
-	common := path.Join("/", c.files[0])
-	isOutside := func(file string) bool { return !strings.HasPrefix(file+"/", common+"/") }
-	for common != "/" && (slices.ContainsFunc(c.files, isOutside) || !allowlist.IsSteerable(common)) {
+// pathsToCheck covers no more than its files, unless they are too many for a command.
+func (c Concern) pathsToCheck() (paths []string) {
+	const mostPaths = 3
+	for _, file := range c.files {
+		file = path.Join("/", file)
+		if c.Cause == FileOutsideSearch && path.Dir(file) != "/" { // and so are the other files of its stack
+			file = path.Dir(file)
+		}
+		for strings.ContainsFunc(file, cannotBePrinted) {
+			file = path.Dir(file)
+		}
+		paths = show.AppendOnce(paths, file)
+	}
+	if len(paths) <= mostPaths {
+		return paths
+	}
+	common := paths[0]
+	for common != "/" && slices.ContainsFunc(paths, func(other string) bool { return !model.Below(other, common) }) {
 		common = path.Dir(common)
 	}
-	return common
+	return []string{common}
 }
+
+// cannotBePrinted reports whether a character would not survive in a command between backticks.
+func cannotBePrinted(r rune) bool { return r == '`' || !unicode.IsPrint(r) }

@@ -14,7 +14,7 @@ import (
 func portConcerns(f Facts) []string {
 	stacks := f.Stacks()
 	return show.Each(Concerns(Port, stacks, f.Naming(stacks)), func(c Concern) string {
-		return c.Subject() + ": " + strings.Join(c.Texts(func(path string) string { return "check " + path }), "; ")
+		return c.Subject() + ": " + strings.Join(c.Texts(func(paths []string) string { return "check " + strings.Join(paths, " ") }), "; ")
 	})
 }
 
@@ -36,7 +36,7 @@ func newDoubtfulShop() *machine {
 func TestEachReasonIsGivenOnce(t *testing.T) {
 	got := portConcerns(newDoubtfulShop().facts())
 	if len(got) != 2 || !strings.HasPrefix(got[0], "stacks a, b, c: ") || !strings.HasSuffix(got[0], "`check /mnt/nas`") ||
-		!strings.HasPrefix(got[1], "stacks d, e: each of ") || !strings.HasSuffix(got[1], "`check /opt`") {
+		!strings.HasPrefix(got[1], "stacks d, e: each of ") || !strings.HasSuffix(got[1], "`check /opt/my stacks/d/compose.yaml /opt/my stacks/e/compose.yaml`") {
 		t.Errorf("got %q", got)
 	}
 }
