@@ -207,12 +207,16 @@ func (s *selection) settingAlterations(stop trace.Stop, lines []candidate) []Alt
 // mayFailBy reports whether the settings of a stop's machine can have a part in the failure. A program that is
 // known to fail does so by the network or by another machine only if it logs a failed connection.
 func (s *selection) mayFailBy(c recent.SettingChange, stop trace.Stop, lines []candidate) bool {
-	failing, needed := s.failingIn(History{Stop: stop}, lines)
 	b := s.Outcome.Break
+	isThere := b != nil && b.Target.Machine == stop.Target.Machine
+	// Any edit writes a guest's configuration, even one of its notes, and so can a start.
+	if isBareWrite := !c.IsKnown && slices.Contains(c.Stages, impact.Guest); isBareWrite {
+		return isThere && slices.Contains(c.Stages, b.Stage)
+	}
 	if b == nil {
+		failing, needed := s.failingIn(History{Stop: stop}, lines)
 		return len(failing)+len(needed) > 0
 	}
-	isThere := b.Target.Machine == stop.Target.Machine
 	isOfConnections := c.IsKnown && slices.Contains(c.Stages, impact.Network) || !slices.Contains(c.Stages, impact.Guest)
 	if isThere && !isOfConnections {
 		return !b.IsStoppedByHand()

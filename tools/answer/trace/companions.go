@@ -31,10 +31,12 @@ func attachment(s services.Service) string {
 func (w *walk) checkCompanions() {
 	m := w.target.Machine
 	needs, public := w.needs(), publicNetworks(m)
+	publicOrCrowded := slices.Concat(public, crowdedNetworks(m))
 	var running []string
 	for _, s := range m.Services {
 		inProject := w.target.HasInProject(s)
-		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s, public) })
+		ignored := show.Either(storesDataForOthers(m, s), public, publicOrCrowded)
+		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s, ignored) })
 		isChecked := locate.Find(w.target.Services, s.Unit) != nil ||
 			slices.ContainsFunc(needs, func(d deps.Dependency) bool { return d.Server.Subject == m.Subject && d.Server.Unit == s.Unit })
 		if !isNear || isChecked || s.Plumbing || s.Container.OneOff {

@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
+	"pvelens/tools/show"
 )
 
 // defaultNetworks resolve no names.
@@ -22,6 +23,32 @@ func publicNetworks(m *locate.Machine) []string {
 		}
 	}
 	return public
+}
+
+// crowdedNetworks returns those that join more than two stacks. Many owners attach every stack to one network.
+func crowdedNetworks(m *locate.Machine) (crowded []string) {
+	const mostStacks = 2
+	stacks := map[string][]string{}
+	for _, s := range m.Services {
+		if s.Container == nil || s.Container.Project == "" {
+			continue
+		}
+		for _, network := range networksOf(s) {
+			if stacks[network] = show.AppendOnce(stacks[network], s.Container.Project); len(stacks[network]) > mostStacks {
+				crowded = show.AppendOnce(crowded, network)
+			}
+		}
+	}
+	return crowded
+}
+
+// storesDataForOthers reports whether a container is a database or the like, and its stack has no application that it could be for.
+func storesDataForOthers(m *locate.Machine, s services.Service) bool {
+	store := locate.Target{Machine: m, Services: []services.Service{s}}
+	isOwnApplication := func(other services.Service) bool {
+		return store.HasInProject(other) && !other.IsBackend(services.Port{})
+	}
+	return store.StoresData() && !slices.ContainsFunc(m.Services, isOwnApplication)
 }
 
 func shareNetwork(a, b services.Service, public []string) bool {
