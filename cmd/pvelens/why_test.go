@@ -1,9 +1,12 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"pvelens/tools/answer/conclusion"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -67,5 +70,19 @@ func TestWhyHeadlineHasLocalTimes(t *testing.T) {
 	_, out, _ := onDemo(t, "why zigbee2mqtt")
 	if headline, _, _ := strings.Cut(out, "\n\n"); !strings.Contains(headline, "since 17:19") || strings.Contains(headline, "T16:19") {
 		t.Error(headline)
+	}
+}
+
+func TestWhyKeepsAStartOnItsShortestScreen(t *testing.T) {
+	stopped := model.Container{Where: model.Where{Host: "nas"}, Name: "mailer", State: "exited"}
+	report := &why.DiagnosisReport{Conclusion: conclusion.Answer{
+		Kind: conclusion.Suspect, Sentence: "A part of the stack is stopped.", Fine: "nas", Unchecked: "logs",
+		Evidence: slices.Repeat([]conclusion.Row{{Label: "changed", Text: "a file was written"}}, healthyRows),
+		Next:     judge.Judge{}.WithStart(nil, []model.Container{stopped}),
+	}}
+	s := page{Terminal: show.Terminal{Width: 80, Zone: time.UTC}}
+	s.answer(report)
+	if !strings.Contains(s.String(), "docker start mailer") || screenRows(s.String()) > healthyRows {
+		t.Errorf("got:\n%s", s.String())
 	}
 }

@@ -56,7 +56,7 @@ func (layout answerLayout) fitted(r *why.DiagnosisReport, zone *time.Location) a
 			layout.quotes--
 		case layout.evidence > 3:
 			layout.evidence--
-		case layout.commands:
+		case layout.commands && !r.Conclusion.Next.Starts(): // a start is the whole repair
 			layout.commands = false
 		case layout.quotes > 1:
 			layout.quotes--

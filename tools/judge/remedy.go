@@ -26,6 +26,8 @@ type Remedy struct {
 	howTo    string
 	// isRescue is set if a guard has replaced its commands.
 	isRescue bool
+	// starts is set if its last command starts containers.
+	starts bool
 }
 
 // A Command is a suggested command.

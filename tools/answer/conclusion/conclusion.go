@@ -50,6 +50,8 @@ type Facts struct {
 	Namesakes []string
 	// Unrelated counts the problems of the machine that Diagnosis.Causes leaves out.
 	Unrelated int
+	// WithStart adds to a next step the command that starts the stopped containers of a fault. It can be nil.
+	WithStart func(*judge.Remedy, diagnosis.Fault) *judge.Remedy
 }
 
 // A Kind says what an answer claims.
@@ -139,7 +141,7 @@ func (a *Answer) IsHealthy() bool { return a.Kind == OK || a.Kind == Suspect }
 // Brief drops what the path, the logs and the findings of a diagnosis repeat.
 func (a *Answer) Brief() {
 	a.Quotes, a.Probes, a.Fine = nil, nil, ""
-	if a.Next != nil && !a.Next.IsRescue() {
+	if a.Next != nil && !a.Next.IsRescue() && !a.Next.Starts() {
 		a.Next = diagnosis.Advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
 	}
 }
@@ -203,6 +205,13 @@ func (f Facts) isInterrupted(t trouble) bool {
 		return t.Fault.Problem == nil && t.Fault.Relation == diagnosis.Itself && isAtMachine(*t.Fault)
 	}
 	return !t.exists() && len(f.problems())+len(f.answering()) == 0
+}
+
+// offerStart completes the next step of an answer about a fault.
+func (f Facts) offerStart(a *Answer, fault diagnosis.Fault) {
+	if f.WithStart != nil {
+		a.Next = f.WithStart(a.Next, fault)
+	}
 }
 
 func isAtMachine(b diagnosis.Fault) bool { return b.Stage == impact.Node || b.Stage == impact.Guest }

@@ -66,6 +66,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 		a = Answer{Kind: Suspect, Next: first.Remedy()}
 		a.Sentence = introduction + "no break found, but a possible cause of trouble: " + first.Clause.After(f.standingSubject()).String() + "."
 		a.addFault(first)
+		f.offerStart(&a, first)
 		suspects = suspects[1:]
 	case f.slowness() != "":
 		a = Answer{Kind: Problem, Sentence: f.slowness() + "; no cause was found."}

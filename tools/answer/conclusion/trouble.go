@@ -133,6 +133,9 @@ func (t trouble) answer() Answer {
 		if f := model.Find(t.OfSites, func(f judge.Finding) bool { return b.IsAbsence && f.Key == t.Outage.Site.URL() }); f != nil {
 			a.Next = new(*f.Remedy) // it has the command that retires the site
 		}
+		if needsRepairFirst := t.Reason != nil || t.Change != nil && t.Change.Applying != nil; !needsRepairFirst {
+			t.offerStart(&a, *b)
+		}
 		if !t.statesFault() {
 			a.add(string(b.Stage), t.clause().String())
 		}

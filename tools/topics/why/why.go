@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/answer/trace"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/locate"
+	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/concurrent"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
@@ -21,6 +22,7 @@ import (
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/lookup"
+	"pvelens/tools/topics/watch"
 )
 
 type whyIn struct {
@@ -117,6 +119,11 @@ func diagnoseTarget(s *session.Session, subject resolvedSubject, text string) *D
 		report.addStart(s, target)
 	}
 	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, Sent: sent, OfSites: ofSites}
+	if watch.OccasionOf(s) != sitecheck.ForAlert { // an alert has no room for the command
+		known.WithStart = func(next *judge.Remedy, fault diagnosis.Fault) *judge.Remedy {
+			return source.WithStart(next, target, outcome, fault)
+		}
+	}
 	if request, ok := routes.ParseSite(text); ok {
 		known.Scheme = request.Scheme
 	}
