@@ -69,7 +69,11 @@ func (w *walk) siblings() []services.Service {
 	if !slices.ContainsFunc(own.Ports, forwards) {
 		return nil
 	}
-	return show.Only(m.Known(), func(s services.Service) bool { return !s.Plumbing && s.Unit != own.Unit })
+	servesDNS := slices.ContainsFunc(own.Ports, func(p services.Port) bool { return p.Number == dnsPort })
+	return show.Only(m.Known(), func(s services.Service) bool {
+		isInFront := s.RunsCloudflared() && !servesDNS // it can also be the resolver behind a DNS server
+		return !s.Plumbing && s.Unit != own.Unit && !isInFront
+	})
 }
 
 // backends returns the siblings that probably serve the target: no other machine can use them, and they

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"slices"
+	"strings"
 
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/judge"
@@ -10,6 +11,7 @@ import (
 	"pvelens/tools/model/phrase"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/tunnels"
+	"pvelens/tools/parse/routes"
 )
 
 // checkTunnel observes the tunnel that brings visitors to the site of a target, and reports whether it is down.
@@ -24,7 +26,7 @@ func (w *walk) checkTunnel(t locate.Target) bool {
 	}
 	if p == nil {
 		for _, other := range tunnels.All(hosts) {
-			if other.State.IsDown() && len(other.Routes()) == 0 {
+			if other.State.IsDown() && len(other.Routes()) == 0 && MayUseUnknownTunnel(t) {
 				w.add(observation{stage: impact.Proxy, state: Suspect, text: other.Clause(), clause: phrase.Whole(other.Clause()), detail: "Its sites are not known."})
 			}
 		}
@@ -40,6 +42,19 @@ func (w *walk) checkTunnel(t locate.Target) bool {
 		w.addDownTunnel(*p)
 	}
 	return p.State.IsDown()
+}
+
+// MayUseUnknownTunnel reports whether a tunnel whose sites are not known can have a part in the trouble of a
+// target. It brings visitors only to a public name, and no probe passes it.
+func MayUseUnknownTunnel(t locate.Target) bool {
+	name := t.WebName
+	if len(t.Via) > 0 {
+		name = t.Via[0].Route.Host
+	}
+	isAddress := routes.Upstream{Host: name}.Address().IsValid()
+	mayBePublic := name == "*" || strings.Contains(name, ".") && !isAddress && !routes.IsLocalName(name, nil)
+	hasKnownTunnel := slices.ContainsFunc(t.Via, func(hop locate.Hop) bool { return hop.Route.Tunnel && !hop.Route.Remembered })
+	return mayBePublic && !hasKnownTunnel && !t.Failing
 }
 
 // addDownTunnel has only a suspect if the finding is excused or accepted.
