@@ -106,7 +106,7 @@ func csvColumns(row reflect.Type) []csvColumn {
 
 // lateColumns come last, in this order. Their fields are in an embedded or nested struct, where they would move
 // released columns.
-var lateColumns = []string{"address_note", "job_finished", "in_maintenance", "via.container", "via.ports", "via.shared_ports", "app_version", "possible_users", "applications", "has_database", "databases"}
+var lateColumns = []string{"address_note", "job_finished", "in_maintenance", "via.container", "via.ports", "via.shared_ports", "app_version", "possible_users", "applications", "has_database", "databases", "security_up_to"}
 
 func withLateColumnsLast(columns []csvColumn) []csvColumn {
 	rank := func(c csvColumn) int { return slices.Index(lateColumns, strings.Join(c, ".")) }

@@ -151,6 +151,9 @@ func (j Judge) waiting(subject string, r *model.NodeUpdates, v model.UpdateFacts
 	security := len(show.Only(v.Updates, func(u parse.Update) bool { return u.Security == "yes" }))
 	fixes := len(show.Only(v.Updates, func(u parse.Update) bool { return u.Security == "likely" }))
 	r.Updates, r.Security, r.StableFixes = show.Ptr(len(v.Updates)), &security, &fixes
+	if fixes > 0 {
+		r.SecurityUpTo = security + fixes
+	}
 	find := func(code string, n int, what, note string) *Finding {
 		message := show.Many(n, what) + " available" + note
 		all := Evidence{"updates", fmt.Sprint(*r.Updates), "packages"}

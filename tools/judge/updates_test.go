@@ -62,6 +62,23 @@ func TestNodeUpdates(t *testing.T) {
 	}
 }
 
+func TestUpdatesThatMayBeSecurityFixesAreCounted(t *testing.T) {
+	certain, possible, other := parse.Update{Security: "yes"}, parse.Update{Security: "likely"}, parse.Update{}
+	for _, c := range []struct {
+		updates        []parse.Update
+		security, upTo int
+	}{
+		{[]parse.Update{possible, possible, other}, 0, 2},
+		{[]parse.Update{certain, possible, other}, 1, 2},
+		{[]parse.Update{certain, other}, 1, 0},
+	} {
+		r, _ := judge.Judge{}.NodeUpdatesOf(model.UpdateFacts{Node: "n", Now: healthNow, Listed: true, Updates: c.updates})
+		if *r.Security != c.security || r.SecurityUpTo != c.upTo {
+			t.Errorf("%v: got %d up to %d, want %d up to %d", c.updates, *r.Security, r.SecurityUpTo, c.security, c.upTo)
+		}
+	}
+}
+
 // A list of which nobody knows how old it is does not tell that nothing waits.
 func TestNoUpdatesWithoutAge(t *testing.T) {
 	v := model.UpdateFacts{Node: "n", Now: healthNow, Listed: true, Updates: []parse.Update{}}

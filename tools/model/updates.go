@@ -19,7 +19,8 @@ const (
 // NodeUpdates is one row of pending_updates. Updates counts the packages of the
 // list that Proxmox keeps; it is absent without a list. Security counts those
 // whose origin says so, StableFixes those of Debian's stable release, which are
-// security or point-release fixes. Reboot is yes, no or unknown.
+// security or point-release fixes. If there are such, Security is only the least, and
+// SecurityUpTo the most. Reboot is yes, no or unknown.
 //
 // A row with a VMID is about that guest. If its package lists are stale or missing, Updates
 // and Security are absent, and AtLeast counts the updates that they show nevertheless.
@@ -29,6 +30,7 @@ type NodeUpdates struct {
 	PVEVersion    string         `json:"pve_version,omitempty"`
 	Updates       *int           `json:"updates,omitempty"`
 	Security      *int           `json:"security,omitempty"`
+	SecurityUpTo  int            `json:"security_up_to,omitempty"`
 	StableFixes   *int           `json:"stable_fixes,omitempty"`
 	List          string         `json:"list,omitempty"`
 	ListedAt      string         `json:"listed_at,omitempty"`

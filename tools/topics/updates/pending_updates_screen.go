@@ -95,8 +95,8 @@ func (l *UpdatesList) Tables() []show.Table {
 
 // securityUpdates includes Debian stable updates, which may or may not be security fixes.
 func securityUpdates(r model.NodeUpdates) string {
-	if possible := model.ValueOr(r.StableFixes, 0); possible > 0 {
-		return fmt.Sprintf("up to %d", model.ValueOr(r.Security, 0)+possible)
+	if r.SecurityUpTo > 0 {
+		return fmt.Sprintf("up to %d", r.SecurityUpTo)
 	}
 	return show.Count(r.Security, "")
 }
