@@ -86,3 +86,15 @@ func TestTheFirstPartCountsWhatFollows(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingsDoNotCrowdOutTheRows(t *testing.T) {
+	h := harness.NewVMHomelab(16)
+	for _, c := range h.Containers[1:] {
+		c.Crashed = true
+	}
+	r := newReader(t, collecttest.Replay(t, h.Scenario(t), fixtures.Options{}), false)
+	got, _ := r.get("list_guest_containers", `{"detail":"detailed"}`)
+	if len(got.Items) < 12 || len(got.Findings) == 0 || got.MoreFindings == 0 {
+		t.Errorf("%d of %d rows, with %d findings and %d more", len(got.Items), got.Total, len(got.Findings), got.MoreFindings)
+	}
+}

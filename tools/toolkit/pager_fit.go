@@ -141,7 +141,8 @@ func (p *Pager) encode(page *resultPage, isDetailed bool) ([][]byte, error) {
 }
 
 // fitRows moves to the next page the rows that do not fit. They give way to the lists beside them,
-// which following next does not reach. To the sources, they give up only half of the room.
+// which following next does not reach. To the sources, they give up only half of the room. If those
+// lists would leave them less than a quarter, the rows take two thirds, and the lists go on in parts.
 func (page *resultPage) fitRows(result *jsonNode, room int) {
 	rows := result.member(page.rows)
 	if rows == nil {
@@ -150,6 +151,9 @@ func (page *resultPage) fitRows(result *jsonNode, room int) {
 	excess := result.size - room
 	if sources := result.member("sources"); sources != nil {
 		excess = max(excess-sources.size, min(excess, rows.size-room/2))
+	}
+	if isCrowdedOut := rows.size-excess < room/4; isCrowdedOut {
+		excess = min(excess, rows.size-2*room/3)
 	}
 	kept := len(rows.children)
 	for ; excess > 0 && kept > 1; kept-- {
