@@ -27,7 +27,8 @@ type Alteration struct {
 	// without any there, all in that machine.
 	Stages []impact.Stage
 	Of     locate.Target
-	// IsSpecific is set for a site's own route and a guest's own settings, which seldom change.
+	// IsSpecific is set for a site's own route and a guest's own settings, which seldom change, and for the records
+	// of a DNS server that may have misled the site's proxy.
 	IsSpecific bool
 	// isKnown is set if it is known what has changed, and isInvolved if that takes part in the failure.
 	isKnown, isInvolved bool
@@ -55,7 +56,10 @@ func (s *selection) alterations(lines []candidate) (all []Alteration) {
 		all = append(all, s.routeAlterations(hop)...)
 	}
 	for _, stop := range s.Outcome.StopsAndDependencies() {
-		if !stop.IsResolver || !s.clearsDNS(lines) {
+		switch {
+		case stop.IsResolver && s.doubtsLookup(lines):
+			all = slices.Concat(all, s.recordAlterations(stop), recreations(stop))
+		case !stop.IsResolver || !s.clearsDNS(lines):
 			all = slices.Concat(all, s.settingAlterations(stop, lines), s.fileAlterations(stop), recreations(stop))
 		}
 	}

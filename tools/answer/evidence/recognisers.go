@@ -29,6 +29,7 @@ var recognisers = []recogniser{
 	(*selection).matchPackage,
 	(*selection).matchFile,
 	(*selection).matchObstacle,
+	(*selection).matchUpstreamName,
 	(*selection).matchContainer,
 	(*selection).matchUnknownContainer,
 	(*selection).matchContainerAddress,

@@ -55,6 +55,8 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 	w.client = nil  // it is the subject
 	if !w.isProxy { // what else a proxy serves does not matter
 		w.checkDependencies()
+	} else if isByName := last.Upstream.Host != "" && !last.Upstream.Address().IsValid(); isByName && t.Failing && !last.Upstream.Internal {
+		w.checkNeeds(w.neededResolvers())
 	}
 	client := visitorOf(t.Via[0].Proxy)
 	isCutOff := w.checkTunnel(t)
@@ -135,7 +137,7 @@ func (w *walk) checkProxy(hop locate.Hop, client *deps.Dependency) *walk {
 		proxy.check(true)
 	}
 	if u := hop.Upstream; !u.Address().IsValid() && hop.Next != t.Machine && t.Machine.State == services.Running {
-		proxy.checkNeeds(show.Only(proxy.needs(), func(d deps.Dependency) bool { return d.Basis == deps.Resolver && d.Essential() }))
+		proxy.checkNeeds(proxy.neededResolvers())
 		proxy.checkResolver()
 		for _, o := range show.Only(proxy.seen, func(o observation) bool { return o.aboutDNS && o.state == Suspect }) {
 			w.addBeyond(impact.Proxy, o, true)
@@ -147,6 +149,11 @@ func (w *walk) checkProxy(hop locate.Hop, client *deps.Dependency) *walk {
 		w.addf(impact.Proxy, Unknown, "%s could not be checked", t)
 	}
 	return proxy
+}
+
+// neededResolvers returns the DNS servers without which a proxy cannot find an upstream by its name.
+func (w *walk) neededResolvers() []deps.Dependency {
+	return show.Only(w.needs(), func(d deps.Dependency) bool { return d.Basis == deps.Resolver && d.Essential() })
 }
 
 // checkPassage observes the hop from a proxy to its upstream.
