@@ -27,7 +27,8 @@ type Alteration struct {
 	// without any there, all in that machine.
 	Stages []impact.Stage
 	Of     locate.Target
-	// IsSpecific is set for a site's own route and a guest's own settings, which seldom change.
+	// IsSpecific is set for a site's own route and a guest's own settings, which seldom change, and for the records
+	// of a DNS server that may have misled the site's proxy.
 	IsSpecific bool
 	// isKnown is set if it is known what has changed, and isInvolved if that takes part in the failure.
 	isKnown, isInvolved bool
@@ -55,7 +56,10 @@ func (s *selection) alterations(lines []candidate) (all []Alteration) {
 		all = append(all, s.routeAlterations(hop)...)
 	}
 	for _, stop := range s.Outcome.StopsAndDependencies() {
-		if !stop.IsResolver || !s.clearsDNS(lines) {
+		switch {
+		case stop.IsResolver && s.doubtsLookup(lines):
+			all = slices.Concat(all, s.recordAlterations(stop), recreations(stop))
+		case !stop.IsResolver || !s.clearsDNS(lines):
 			all = slices.Concat(all, s.settingAlterations(stop, lines), s.fileAlterations(stop), recreations(stop))
 		}
 	}
@@ -207,12 +211,16 @@ func (s *selection) settingAlterations(stop trace.Stop, lines []candidate) []Alt
 // mayFailBy reports whether the settings of a stop's machine can have a part in the failure. A program that is
 // known to fail does so by the network or by another machine only if it logs a failed connection.
 func (s *selection) mayFailBy(c recent.SettingChange, stop trace.Stop, lines []candidate) bool {
-	failing, needed := s.failingIn(History{Stop: stop}, lines)
 	b := s.Outcome.Break
+	isThere := b != nil && b.Target.Machine == stop.Target.Machine
+	// Any edit writes a guest's configuration, even one of its notes, and so can a start.
+	if isBareWrite := !c.IsKnown && slices.Contains(c.Stages, impact.Guest); isBareWrite {
+		return isThere && slices.Contains(c.Stages, b.Stage)
+	}
 	if b == nil {
+		failing, needed := s.failingIn(History{Stop: stop}, lines)
 		return len(failing)+len(needed) > 0
 	}
-	isThere := b.Target.Machine == stop.Target.Machine
 	isOfConnections := c.IsKnown && slices.Contains(c.Stages, impact.Network) || !slices.Contains(c.Stages, impact.Guest)
 	if isThere && !isOfConnections {
 		return !b.IsStoppedByHand()
