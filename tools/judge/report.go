@@ -330,7 +330,7 @@ func (r *Report) Tables() []show.Table {
 		out = append(out, n.table())
 	}
 	if len(r.Updates) > 0 {
-		out = append(out, show.TableOf("Updates", r.Updates, "node pve_version pbs_version updates security reboot because=reboot_reason cluster").
+		out = append(out, show.TableOf("Updates", r.Updates, "node pve_version pbs_version updates security security_up_to reboot because=reboot_reason cluster").
 			Noted("This does not cover guests or container images; see `pvelens updates`."))
 	}
 	return slices.DeleteFunc(out, func(t show.Table) bool { return len(t.Rows) == 0 && len(t.Notes) == 0 && t.Title != r.Sentence })
