@@ -108,9 +108,9 @@ func (c Concern) problem() (problem, fixes string) {
 	return file + " has " + value + " whose value could not be read", "write it out" + orRemedy
 }
 
-// pathsToCheck covers no more than its files, unless they are too many for a command.
+// pathsToCheck covers no more than its files, unless their paths would not fit into one message.
 func (c Concern) pathsToCheck() (paths []string) {
-	const mostPaths = 3
+	const mostPaths, mostBytes = 3, 80
 	for _, file := range c.files {
 		file = path.Join("/", file)
 		if c.Cause == FileOutsideSearch && path.Dir(file) != "/" { // and so are the other files of its stack
@@ -121,7 +121,7 @@ func (c Concern) pathsToCheck() (paths []string) {
 		}
 		paths = show.AppendOnce(paths, file)
 	}
-	if len(paths) <= mostPaths {
+	if len(paths) <= mostPaths && len(strings.Join(paths, "")) <= mostBytes {
 		return paths
 	}
 	common := paths[0]
