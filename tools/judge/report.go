@@ -34,8 +34,10 @@ type Report struct {
 	Updates    []model.NodeUpdates    `json:"updates"`
 	Audit      *Audit                 `json:"-"` // the same look, for other programs
 
-	Apps                 []apps.App        `json:"apps"`
-	Services             []servicelist.Row `json:"services"`
+	Apps     []apps.App        `json:"apps"`
+	Services []servicelist.Row `json:"services"`
+	// AllServices also has the system's own that listen, such as SSH.
+	AllServices          []servicelist.Row `json:"-"`
 	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
 	Sites                []uptime.Row      `json:"sites,omitempty"`
 	Stacks               []ReportStack     `json:"stacks"`

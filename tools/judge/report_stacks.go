@@ -19,9 +19,9 @@ type ReportStack struct {
 	Runtime string   `json:"runtime,omitempty"`
 	Images  []string `json:"images"`
 	// Volumes include the sources of bind mounts. Those below Directory are relative to it.
-	Volumes     []string                `json:"volumes"`
-	Differences []model.StackDifference `json:"differences,omitempty"`
-	LastSeenAt  string                  `json:"last_seen_at,omitempty"`
+	Volumes []string `json:"volumes"`
+	model.FileVerdict
+	LastSeenAt string `json:"last_seen_at,omitempty"`
 	// Services and ServiceNotes are the table of `pvelens stacks NAME`.
 	Services     []ServiceRow `json:"-"`
 	ServiceNotes []string     `json:"-"`
@@ -58,7 +58,7 @@ func serviceRowsOf(whole model.ComposeStack, all []model.Container) (rows []Serv
 // ReportStackOf describes a stack of a place. A removed one has the images that it needs, and the volumes that it left.
 func ReportStackOf(a model.RuntimeAnswer, stack stackstate.Stack) ReportStack {
 	at := a.Place
-	r := ReportStack{Stack: stack.Stack, Where: at.Where, Runtime: at.Runtime, Differences: stack.Differences, Images: []string{}, Volumes: []string{}}
+	r := ReportStack{Stack: stack.Stack, Where: at.Where, Runtime: at.Runtime, FileVerdict: stack.FileVerdict, Images: []string{}, Volumes: []string{}}
 	if removal := stack.Removal; removal != nil {
 		r.Images, r.Volumes, r.LastSeenAt = append(r.Images, removal.Images...), append(r.Volumes, removal.VolumeNames()...), removal.LastSeenAt
 	}
@@ -89,12 +89,15 @@ func ReportStackOf(a model.RuntimeAnswer, stack stackstate.Stack) ReportStack {
 // IsRemoved reports whether the stack was taken down.
 func (r ReportStack) IsRemoved() bool { return r.State == model.StackRemoved }
 
-// remarks say when a removed stack was last seen, and where another differs from its files.
-func (r ReportStack) remarks() []string {
+// remarks say when a removed stack was last seen, and how another agrees with its files.
+func (r ReportStack) remarks() (remarks []string) {
 	if r.LastSeenAt != "" {
 		return []string{"last seen at " + r.LastSeenAt}
 	}
-	return show.Texts(r.Differences)
+	for _, note := range r.FileNotes() {
+		remarks = append(remarks, strings.ToLower(note.Label)+": "+strings.Join(note.Lines, "; "))
+	}
+	return remarks
 }
 
 // UnreadFilesNote says what the table of stacks may lack. It is empty if all files were read.
@@ -110,6 +113,7 @@ func (r *Report) stackTable() show.Table {
 	t := column.Table("Stacks", r.Stacks, column.List[ReportStack]{
 		{Name: "name", Header: "stack"}, {Name: "guest", Value: ReportStack.Text},
 		{Name: "state", Value: func(s ReportStack) string { return s.Condition() + show.If(!s.IsRemoved(), ", "+s.Count()) }},
+		{Name: "differs", Value: ReportStack.DiffersText},
 		{Name: "ports", Value: func(s ReportStack) string { return list(s.Ports) }},
 		{Name: "directory"},
 		{Name: "images", Value: func(s ReportStack) string { return list(s.Images) }},

@@ -47,9 +47,6 @@ type Stack struct {
 	Networks []model.StackNetwork `json:"networks"`
 	Mounts   []model.StackMount   `json:"mounts"`
 	Backup   *model.GuestBackup   `json:"backup,omitempty"`
-	// Differs is absent if no difference from its files was found, but not everything could be compared.
-	Differs     *bool                   `json:"differs,omitempty"`
-	Differences []model.StackDifference `json:"differences,omitempty"`
 	model.FileVerdict
 	// The others are set for a stack that was taken down.
 	model.StackRemoval
@@ -91,10 +88,7 @@ func (r *Stack) Sentence() string {
 	if missing := r.Missing(); missing != nil {
 		sentence += ". There is no container for " + show.Few(show.IDs(missing)) + ", which may be intended"
 	}
-	if len(r.Differences) > 0 {
-		sentence += show.Either(r.Differences[0].Kind == model.DiffersByTime, ". Its file is newer than its containers", ". It differs from its files")
-	}
-	return sentence + "."
+	return show.Join(". ", sentence, r.FileSentence()) + "."
 }
 
 func isAmiss(s model.StackService) bool {

@@ -8,13 +8,9 @@ import (
 )
 
 // SetFiles adds what a stack's files show. members have the paths of the machine.
-func (r *Stack) SetFiles(members []model.Container, differences []model.StackDifference, verdict model.FileVerdict) {
+func (r *Stack) SetFiles(members []model.Container, verdict model.FileVerdict) {
 	located := model.StackOf(members, r.Project)
-	r.WorkingDirs, r.ConfigFiles, r.PathsIn, r.Differences = located.WorkingDirs, located.ConfigFiles, located.PathsIn, differences
-	r.FileVerdict = verdict
-	if differs := len(differences) > 0; differs || verdict.Unknown == nil {
-		r.Differs = &differs
-	}
+	r.WorkingDirs, r.ConfigFiles, r.PathsIn, r.FileVerdict = located.WorkingDirs, located.ConfigFiles, located.PathsIn, verdict
 }
 
 // RemovedStack describes a stack that was taken down.

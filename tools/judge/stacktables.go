@@ -19,9 +19,9 @@ func (r *Stack) Tables() []show.Table {
 	if r.State == model.StackRemoved {
 		return r.Below(r.removalTable())
 	}
-	facts := show.Table{}.Noted(show.Beside("Differs", show.Texts(r.Differences)...)...)
-	if r.Unknown != nil {
-		facts = facts.Noted("Not compared\t" + r.Unknown.Reason)
+	var facts show.Table
+	for _, note := range r.FileNotes() {
+		facts = facts.Noted(show.Beside(note.Label, note.Lines...)...)
 	}
 	if r.Preview != "" {
 		facts = facts.NotedCommand("Preview", r.Preview).Noted(r.PreviewNote)
@@ -39,7 +39,7 @@ func (r *Stack) Tables() []show.Table {
 		backup = r.Backup.Text()
 	}
 	details := []show.Table{show.Facts("Details", "guest backup", backup, "node", r.Node, "runtime", r.Runtime,
-		"compose", r.ComposeVersion, "directory", strings.Join(show.Each(r.WorkingDirs, r.PathText), ", "), "differs from files", show.YesNo(r.Differs))}
+		"compose", r.ComposeVersion, "directory", strings.Join(show.Each(r.WorkingDirs, r.PathText), ", "), "differs", r.DiffersText())}
 	if len(r.Mounts) > 0 {
 		details = append(details, r.mountTable())
 	}

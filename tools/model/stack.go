@@ -361,14 +361,15 @@ const (
 // GuestVolume is the guest's mount point or disk (rootfs, mp0); GuestSource the
 // volume or path behind it.
 type MountBackup struct {
-	GuestVolume string `json:"guest_volume,omitempty"`
-	GuestSource string `json:"guest_source,omitempty"`
-	InBackup    string `json:"in_backup"`
-	Reason      string `json:"reason"`
-	Archive     string `json:"archive,omitempty"`
-	ArchiveAt   string `json:"archive_at,omitempty"`
-	ArchiveAgeS *int64 `json:"archive_age_s,omitempty"`
-	NoFinding   bool   `json:"-"` // no data, or a guest that has no backup at all, which is said of it
+	GuestVolume string         `json:"guest_volume,omitempty"`
+	GuestSource string         `json:"guest_source,omitempty"`
+	InBackup    string         `json:"in_backup"`
+	Reason      string         `json:"reason"`
+	Archive     string         `json:"archive,omitempty"`
+	ArchiveAt   string         `json:"archive_at,omitempty"`
+	ArchiveAgeS *int64         `json:"archive_age_s,omitempty"`
+	Weakness    BackupWeakness `json:"backup_weakness,omitempty"`
+	NoFinding   bool           `json:"-"` // no data, or a guest that has no backup at all, which is said of it
 
 	// Assumes names what a yes depends on that could not be checked.
 	Assumes string         `json:"assumes,omitempty"`

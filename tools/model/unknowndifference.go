@@ -21,19 +21,6 @@ func UnknownOnOtherDisk(mount string) *UnknownDifference {
 	return &UnknownDifference{UnknownBehindStop, mount, reason}
 }
 
-// A FileVerdict is what a stack's files show besides its differences.
-type FileVerdict struct {
-	// Unknown is set if the stack has containers, and it is not known whether they differ from its files.
-	Unknown *UnknownDifference `json:"differs_unknown,omitempty"`
-	// MissingFiles are those in its containers' labels that certainly no longer exist.
-	MissingFiles []string `json:"missing_files,omitempty"`
-	// Preview shows what applying a newer file would do, or whether kept or copied containers are current.
-	// It is for a shell on the stack's machine.
-	Preview string `json:"preview_command,omitempty" verbatim:"true"`
-	// PreviewNote is set if an edit of an env file may have replaced the files that Preview names.
-	PreviewNote string `json:"preview_note,omitempty"`
-}
-
 // An UnknownCause is the kind of an [UnknownDifference].
 type UnknownCause string
 

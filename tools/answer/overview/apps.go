@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
 	"pvelens/tools/model/description"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/parse"
@@ -114,7 +115,7 @@ func (m *appMachine) addAll(natives []apps.Native) {
 }
 
 func (m *appMachine) addWithOwnData(app apps.App) {
-	app.Where, app.InBackup = m.place.Place.Where, apps.MaybeBackedUp
+	app.Where, app.InBackup = m.place.Place.Where, protection.MaybeBackedUp
 	for _, data := range m.ownData(app.Name) {
 		app.AddData(data.Path, data.MountBackup, "")
 	}
@@ -125,7 +126,7 @@ func (m *appMachine) addContainers(kind apps.Kind, name string, items []*topolog
 	containers := m.builder.containersOf(items)
 	all := show.Each(items, func(item *topology.Item) services.Service { return *m.builder.services[item.ID] })
 	members := m.MainFirst(name, all)
-	app := apps.App{Name: name, Kind: kind, Where: m.place.Place.Where, State: string(members[0].State), InBackup: apps.WithoutVolumes}
+	app := apps.App{Name: name, Kind: kind, Where: m.place.Place.Where, State: string(members[0].State)}
 	if kind == apps.Stack {
 		app.State = description.StackOf(name, containers).Condition()
 	} else if items[0].State == topology.Degraded {
@@ -137,57 +138,67 @@ func (m *appMachine) addContainers(kind apps.Kind, name string, items []*topolog
 	}
 	app.Version, app.VersionSource = m.from.ImageVersion(*members[0].Container)
 	m.SetAddress(&app, apps.Front(members))
-	for _, s := range members[1:] {
-		if url := m.URL(s); url != "" && url != app.URL && !s.IsWebServer() {
-			version, _ := m.from.ImageVersion(*s.Container)
-			app.Others = append(app.Others, apps.Part{Name: cmp.Or(s.Container.Service, s.Name), State: string(s.State), Version: version, URL: url})
-		}
+	others := show.Only(members[1:], func(s services.Service) bool { return m.URL(s) != "" && m.URL(s) != app.URL && !s.IsWebServer() })
+	isOpened := map[string]bool{members[0].Container.ID: true}
+	for _, s := range others {
+		isOpened[s.Container.ID] = true
 	}
-	m.addContainerData(&app, containers)
+	for _, s := range others {
+		version, _ := m.from.ImageVersion(*s.Container)
+		withHelpers := show.Only(containers, func(c model.Container) bool { return c.ID == s.Container.ID || !isOpened[c.ID] })
+		app.Others = append(app.Others, apps.Part{
+			Name: cmp.Or(s.Container.Service, s.Name), State: string(s.State), Version: version, URL: m.URL(s), Protection: m.protectionOf(withHelpers),
+		})
+	}
+	for _, c := range containers {
+		place := m.place.Place
+		place.Runtime = c.Runtime
+		m.findings = append(m.findings, m.judge.LooseDatabases(place, c, model.LooseDatabases(c, m.databases[c.ID]))...)
+	}
+	app.Protection = m.protectionOf(containers)
 	m.apps = append(m.apps, app)
 }
 
-func (m *appMachine) addContainerData(app *apps.App, containers []model.Container) {
+// protectionOf sums up the data of some containers.
+func (m *appMachine) protectionOf(containers []model.Container) protection.Protection {
+	p := protection.Protection{InBackup: protection.WithoutVolumes}
 	var endangered []string
 	for _, c := range containers {
-		loose := model.LooseDatabases(c, m.databases[c.ID])
-		place := m.place.Place
-		place.Runtime = c.Runtime
-		m.findings = append(m.findings, m.judge.LooseDatabases(place, c, loose)...)
-		for _, db := range loose {
+		for _, db := range model.LooseDatabases(c, m.databases[c.ID]) {
 			if endangered = append(endangered, db.Volume); db.Volume == "" {
-				app.AddData(show.Clean(db.Path), m.backupOfLayer(c), apps.InContainer)
+				p.AddData(show.Clean(db.Path), m.backupOfLayer(c), protection.InContainer)
 			}
 		}
 		if m.databases[c.ID].Failed {
-			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the search for databases in this container did not finish"}, "")
+			p.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the search for databases in this container did not finish"}, "")
 		}
 		if c.Told == nil {
-			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the mounts of this container were not read"}, "")
+			p.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "the mounts of this container were not read"}, "")
 		}
 	}
 	for _, mount := range judge.MountsOf(containers, m.files) {
 		if !model.HoldsData(parse.ContainerMount{Type: mount.Type, Source: mount.Source, Driver: mount.Driver}) {
 			continue
 		}
-		name, risk := cmp.Or(mount.Volume, mount.Source), apps.Risk("")
+		name, risk := cmp.Or(mount.Volume, mount.Source), protection.Risk("")
 		if mount.Anonymous {
 			name = "anonymous:" + mount.UsedBy[0].Destination
 		}
 		if mount.Anonymous && slices.Contains(endangered, mount.Volume) {
-			risk = apps.InAnonymousVolume
+			risk = protection.InAnonymousVolume
 		}
-		app.AddData(name, mount.MountBackup, risk)
+		p.AddData(name, mount.MountBackup, risk)
 	}
-	if len(app.Data) > 0 {
-		return
+	if len(p.Data) > 0 {
+		return p
 	}
 	// Whatever an application without volumes keeps is in its containers.
 	for _, c := range containers {
 		if !m.databases[c.ID].Finished && !c.OneOff {
-			app.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "it has no volumes, and could not be searched for databases"}, "")
+			p.AddData(c.Name, model.MountBackup{InBackup: model.BackupUnknown, Reason: "it has no volumes, and could not be searched for databases"}, "")
 		}
 	}
+	return p
 }
 
 // backupOfLayer decides only where it does not matter on which disk Docker's directory is.

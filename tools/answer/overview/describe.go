@@ -104,10 +104,13 @@ func (v *view) report() *Report {
 	} else {
 		v.addImpact(r)
 	}
-	if len(unread) > 0 {
-		r.InShort += " Not fully inspected: " + show.Many(len(unread), "machine") + "."
-	}
+	r.InShort = show.Join(" ", r.InShort, UninspectedNote(len(unread)))
 	return r
+}
+
+// UninspectedNote follows a sentence about what depends on something. It takes the number of such machines.
+func UninspectedNote(machines int) string {
+	return show.If(machines > 0, "Not fully inspected: "+show.Many(machines, "machine")+".")
 }
 
 // innerSteps returns the dependencies among what is shown, and sets aside those within a stack.

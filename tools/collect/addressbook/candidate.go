@@ -3,15 +3,16 @@ package addressbook
 import (
 	"net/netip"
 
-	"pvelens/tools/collect/docker"
+	"pvelens/tools/collect/stackread"
 	"pvelens/tools/judge"
 )
 
-// TakeContainers adds the addresses of containers that were listed already. It sends no command.
-func (b *Book) TakeContainers(runtimes []*docker.DockerPlace) {
-	for _, p := range runtimes {
-		b.containersOf(p, nil)
+// TakeContainers adds the addresses of containers and of stacks that were read already.
+func (b *Book) TakeContainers(runtimes []stackread.Runtime) {
+	for _, r := range runtimes {
+		b.containersOf(r.DockerPlace, nil)
 	}
+	b.reserveForStacks(runtimes)
 }
 
 // firstCandidate judges the address that a search of an IPv4 network would probe first. It finds none if nothing

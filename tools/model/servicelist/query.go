@@ -21,6 +21,8 @@ type Query struct {
 	Reach    services.Reach
 	// All includes plumbing. So does asking for it by name or port.
 	All bool
+	// WithAllPorts includes the plumbing that listens.
+	WithAllPorts bool
 	// Failed selects only what should run and does not, or is unhealthy.
 	Failed bool
 }
@@ -57,7 +59,8 @@ func (q Query) Among(hosts []services.Host) Query {
 
 func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	named := q.Text != "" && (q.inName(s.Name) || q.inName(row.Via) || strings.EqualFold(s.Unit, q.Text) || s.Container != nil && q.inName(s.Container.Project))
-	hidden := s.Plumbing && (!row.Down() || s.IsFinishedPod()) && row.Link == "" && !q.All && !named && q.Port == 0
+	isAskedFor := q.All || named || q.Port != 0 || q.WithAllPorts && row.Port != 0
+	hidden := s.Plumbing && (!row.Down() || s.IsFinishedPod()) && row.Link == "" && !isAskedFor
 	hasFailed := s.IsMissed || row.Unhealthy
 	return !hidden &&
 		(!q.Failed || hasFailed) &&

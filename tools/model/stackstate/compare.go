@@ -44,6 +44,9 @@ func (f Facts) compare(name string, members []model.Container) Stack {
 	if len(c.Differences) > 0 {
 		c.Unknown = nil
 	}
+	if c.Unknown == nil {
+		c.Differs = new(len(c.Differences) > 0)
+	}
 	isByTime := func(d model.StackDifference) int { return model.BoolInt(d.Kind == model.DiffersByTime) }
 	show.Sort(c.Differences, func(a, b model.StackDifference) int {
 		return cmp.Or(isByTime(a)-isByTime(b), strings.Compare(string(a.Kind), string(b.Kind)), strings.Compare(a.Service, b.Service))

@@ -43,8 +43,6 @@ type Stack struct {
 	Members []model.Container
 	// Removal is nil unless it was taken down.
 	Removal *model.StackRemoval
-	// Differences are certain. Without any, Unknown is nil only if the stack agrees with its files.
-	Differences []model.StackDifference
 	model.FileVerdict
 	// IsCompared is false if it may have other kinds of difference than those that were found.
 	IsCompared bool

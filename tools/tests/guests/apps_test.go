@@ -8,6 +8,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools/model/apps"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/harness"
@@ -57,7 +58,7 @@ func TestAStackIsDescribedByItsMainContainer(t *testing.T) {
 }
 
 func TestADatabaseInAContainersLayerIsReported(t *testing.T) {
-	for file, want := range map[string]apps.Risk{"/app/data/db.sqlite3": apps.InContainer, "/app/data/thumbnail-cache.db": ""} {
+	for file, want := range map[string]protection.Risk{"/app/data/db.sqlite3": protection.InContainer, "/app/data/thumbnail-cache.db": ""} {
 		g := harness.BehindNginx()
 		g.Entries[harness.EvidenceDir+"guest-103-apps.txt"] = "database wiki " + file + "\n"
 		result := listApps(t, harness.ScenarioEnv(t, g.Scenario(t)), "wiki")

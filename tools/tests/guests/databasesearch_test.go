@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model/apps"
 	"pvelens/tools/model/dockerobjects"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
@@ -57,7 +58,7 @@ func TestAContainerThatCannotBeSearchedBlindsNoOther(t *testing.T) {
 			}
 			return spoil(a, before[strings.LastIndex(before, " ")+1:])
 		})
-		if got["wiki"] != "at risk" || got["maps"] != string(apps.MaybeBackedUp) || got["plain"] != string(apps.WithoutVolumes) {
+		if got["wiki"] != "at risk" || got["maps"] != string(protection.MaybeBackedUp) || got["plain"] != string(protection.WithoutVolumes) {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
@@ -67,10 +68,10 @@ func TestOnlyAFailedSearchCastsDoubtOnBackedUpVolumes(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		reply fixtures.Answer
-		want  apps.Coverage
+		want  protection.Coverage
 	}{
-		"failed":  {fixtures.Answer{Exit: 2}, apps.MaybeBackedUp},
-		"BusyBox": {fixtures.Answer{Exit: 1, Stderr: []byte("find: unrecognized: -ignore_readdir_race\nBusyBox v1.37.0\n")}, apps.BackedUp},
+		"failed":  {fixtures.Answer{Exit: 2}, protection.MaybeBackedUp},
+		"BusyBox": {fixtures.Answer{Exit: 1, Stderr: []byte("find: unrecognized: -ignore_readdir_race\nBusyBox v1.37.0\n")}, protection.BackedUp},
 	} {
 		reply := func(context.Context, fixtures.Answer) fixtures.Answer { return c.reply }
 		env := collecttest.Replay(t, fixtures.HomelabOnline(), harness.WithFault(reply, "", "host-database-files"))
@@ -78,7 +79,7 @@ func TestOnlyAFailedSearchCastsDoubtOnBackedUpVolumes(t *testing.T) {
 		compared := 0
 		for i, app := range listApps(t, env, "").Items {
 			isSearched := app.Kind == apps.Stack && app.State == "running" && app.Guest != 110
-			if isSearched && usual[i].InBackup == apps.BackedUp {
+			if isSearched && usual[i].InBackup == protection.BackedUp {
 				compared++
 				if app.InBackup != c.want {
 					t.Errorf("%s: %s in guest %d is %s, want %s", name, app.Name, app.Guest, app.InBackup, c.want)
@@ -95,7 +96,7 @@ func TestAStoppedContainerWithoutVolumesIsUnknown(t *testing.T) {
 	t.Parallel()
 	g := harness.BehindNginx()
 	g.Add(harness.Container{Name: "notes", Image: "notes:1", Network: "edge", Crashed: true})
-	if got := coverageOfApps(t, g, nil); got["notes"] != string(apps.MaybeBackedUp) {
+	if got := coverageOfApps(t, g, nil); got["notes"] != string(protection.MaybeBackedUp) {
 		t.Errorf("got %v", got)
 	}
 }

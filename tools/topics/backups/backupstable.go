@@ -63,6 +63,7 @@ var backupColumns = column.List[GuestBackup]{
 		Choices: []string{model.BackupFresh, model.BackupLate, model.BackupRecent, model.BackupStale, model.BackupNever, model.Unknown},
 	},
 	{Name: "last_backup", Also: "age last", Placement: column.Always, Value: GuestBackup.Last, Age: GuestBackup.age, Colour: GuestBackup.colour},
+	{Name: "without", Placement: column.Always, Value: GuestBackup.leftOut},
 	{Name: "calendar", Placement: column.Key, Value: GuestBackup.calendar},
 	{Name: "copies", Placement: column.Key, Value: GuestBackup.copies},
 	{Name: "verified", Partial: true, Value: GuestBackup.verified},
@@ -136,6 +137,11 @@ func (l *Backups) calendarTable() show.Table {
 }
 
 func (g GuestBackup) name() string { return show.Join(" in ", g.Label(), g.Cluster) }
+
+// leftOut names the disks and mount points that no backup of the guest has.
+func (g GuestBackup) leftOut() string {
+	return show.If(g.NewestAt != "", show.Few(show.Each(g.ExcludedVolumes, func(v model.ExcludedVolume) string { return v.Key })))
+}
 
 func (g GuestBackup) calendar() string {
 	var marks strings.Builder

@@ -71,7 +71,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p, project), toolkit.JudgeOf(s))
 		for _, stack := range stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
-				out.SetFiles(stack.Members, stack.Differences, stack.FileVerdict)
+				out.SetFiles(stack.Members, stack.FileVerdict)
 				out.Note = show.Join(". ", out.Note, applyingNote(s, p, stack))
 			}
 		}
@@ -97,7 +97,7 @@ func applyingNote(s *session.Session, p *docker.DockerPlace, stack stackstate.St
 		return ""
 	}
 	risk := dataloss.Of(stack.Members, appread.SearchContainers(s, p, stack.Members))
-	return show.If(risk.IsKnown(), risk.GuardClause("To apply its files, recreate the stack"))
+	return show.If(risk.IsKnown(), risk.GuardClause("To apply its files, recreate the stack")+".")
 }
 
 // removedStack returns the one stack of a name that was taken down. Without any, it returns notFound.

@@ -72,9 +72,6 @@ type stackRow struct {
 	Swarm   bool   `json:"swarm,omitempty"`
 	// Missing names the dependencies that have no container, which may be intended.
 	Missing []string `json:"missing_services,omitempty"`
-	// Differs is absent if no difference was found, but not everything could be compared, and for a removed stack.
-	Differs     *bool                   `json:"differs,omitempty"`
-	Differences []model.StackDifference `json:"differences,omitempty"`
 	// These are those of a [model.StackRemoval].
 	LastSeenAt      string   `json:"last_seen_at,omitempty"`
 	LeftoverVolumes []string `json:"leftover_volumes,omitzero"`
@@ -223,7 +220,7 @@ func newStackList(j judge.Judge, in stacksIn, runtimes []stackread.Runtime, now 
 	if len(named) == 0 && out.isAboutDifferences() && out.uncompared != nil {
 		out.InShort = "No stack is known to match, but " + strconv.Itoa(len(out.uncompared)) + " could not be compared."
 	}
-	out.differenceCounts = countDifferences(out.Items)
+	out.differenceCounts = model.TallyAgreement(show.Each(out.Items, func(row stackRow) model.FileVerdict { return row.FileVerdict }))
 	out.FilesNotSearched = stackread.Unsearched(runtimes)
 	out.Items, out.Page = show.Cut(out.Items, in.Offset, in.Limit)
 	column.Record(stackColumns, out.view, out.Items)

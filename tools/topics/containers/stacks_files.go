@@ -3,7 +3,6 @@ package containers
 import (
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -20,11 +19,8 @@ func rowOf(at model.ContainerPlace, stack stackstate.Stack, now time.Time) stack
 	whole := model.StackOf(stack.Members, stack.Name)
 	row := stackRow{
 		Stack: stack.Stack, Where: at.Where, Node: at.Node, Runtime: at.Runtime, Swarm: whole.Swarm, Missing: whole.Missing(),
-		Differences: stack.Differences, FileVerdict: stack.FileVerdict, now: now,
+		FileVerdict: stack.FileVerdict, now: now,
 		members: stack.Members, isCompared: stack.IsCompared, removal: stack.Removal,
-	}
-	if differs := len(stack.Differences) > 0; differs || stack.Unknown == nil && !row.isRemoved() {
-		row.Differs = &differs
 	}
 	if r := stack.Removal; r != nil {
 		row.LastSeenAt, row.LeftoverVolumes, row.FilesUnchecked = r.LastSeenAt, r.Volumes, r.FilesUnchecked
@@ -49,19 +45,7 @@ func (r stackRow) differenceWords() (words []string) {
 	return words
 }
 
-func (r stackRow) differsText() string {
-	switch {
-	case r.isRemoved(), r.hidesDiffers:
-		return ""
-	case r.Differs == nil:
-		return model.Unknown
-	case !*r.Differs:
-		return "no"
-	case r.Differences[0].Kind == model.DiffersByTime:
-		return "file newer"
-	}
-	return strings.Join(show.Only(r.differenceWords(), func(word string) bool { return word != string(model.DiffersByTime) }), ", ")
-}
+func (r stackRow) differsText() string { return show.If(!r.hidesDiffers, r.DiffersText()) }
 
 // rowsForScreen empties the column differs, and so hides it, if it has nothing to report and was not asked for.
 func (l *stackList) rowsForScreen() []stackRow {
@@ -78,24 +62,6 @@ func (l *stackList) isAboutDifferences() bool {
 
 func (l *stackList) showsDiffers() bool {
 	return l.view.Names("differs") || l.view.IsWide() || slices.ContainsFunc(l.Items, stackRow.hasDifferences)
-}
-
-// countDifferences says how many stacks differ from their files, and how many only have newer ones.
-func countDifferences(rows []stackRow) string {
-	var differing, newer int
-	for _, row := range show.Only(rows, stackRow.hasDifferences) {
-		if row.Differences[0].Kind == model.DiffersByTime {
-			newer++
-		} else {
-			differing++
-		}
-	}
-	sentence := func(count int, one, several string) string {
-		return show.If(count > 0, strconv.Itoa(count)+" "+show.Either(count == 1, one, several))
-	}
-	return show.Join(" ",
-		sentence(differing, "differs from its files.", "differ from their files."),
-		sentence(newer, "has a newer file.", "have newer files."))
 }
 
 // label adds the machine to the name of a stack that another machine has too.
@@ -151,7 +117,7 @@ func (notes sharedNotes) lines() []string {
 // editedRows leaves out those whose note says what has changed, unless the list is about differences.
 func (l *stackList) editedRows() []stackRow {
 	return show.Only(l.Items, func(row stackRow) bool {
-		return row.hasDifferences() && (row.Differences[0].Kind == model.DiffersByTime || l.isAboutDifferences())
+		return row.Agreement() == model.HasNewerFile || row.Agreement() == model.Disagrees && l.isAboutDifferences()
 	})
 }
 

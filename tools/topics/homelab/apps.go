@@ -20,6 +20,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model/apps"
 	"pvelens/tools/model/column"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/session"
@@ -158,7 +159,7 @@ func appsNamed(all []apps.App, name string) []apps.App {
 // keepOnlyRisks spares a model what it can ask for by name.
 func (l *appList) keepOnlyRisks() {
 	for i, a := range l.Items {
-		l.Items[i].Data = show.Only(a.Data, func(d apps.Data) bool { return d.Risk != "" })
+		l.Items[i].Data = show.Only(a.Data, func(d protection.Data) bool { return d.Risk != "" })
 		l.Items[i].VersionSource, l.Items[i].GuestType = "", ""
 	}
 }

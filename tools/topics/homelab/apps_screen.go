@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
 	"pvelens/tools/model/column"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
@@ -30,13 +31,13 @@ var appColumns = column.List[apps.App]{
 	{
 		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText,
 		Words: func(a apps.App) []string {
-			return []string{string(a.InBackup), string(a.Risk()), show.If(a.InBackup == apps.NotBackedUp, "none"), show.If(a.Risk() != "", "at risk")}
+			return []string{string(a.InBackup), string(a.Risk()), string(a.Weakness), show.If(a.InBackup == protection.NotBackedUp, "none"), show.If(a.Risk() != "", "at risk")}
 		},
-		Choices: strings.Fields("yes partly no none unknown no_volumes in_container in_anonymous_volume"),
+		Choices: strings.Fields("yes partly no none unknown no_volumes in_container in_anonymous_volume overdue same_disk"),
 	},
 	{
 		Name: "paths", Placement: column.OnRequest, Partial: true,
-		Words: func(a apps.App) []string { return show.Each(a.Data, func(d apps.Data) string { return d.Path }) },
+		Words: func(a apps.App) []string { return show.Each(a.Data, func(d protection.Data) string { return d.Path }) },
 	},
 }
 
@@ -69,7 +70,7 @@ func (l *appList) Tables() []show.Table {
 func (l *appList) dataTable() show.Table {
 	type row struct {
 		app string
-		apps.Data
+		protection.Data
 	}
 	var rows []row
 	for _, a := range l.Items {

@@ -71,16 +71,16 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 			view := nodes.EvacViewOf(s, l.Inv, inventory.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
 			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, toolkit.JudgeOf(s).PlanEvacuation(view).NMinus1...)...)
 		}
+		runtimes := addStacks(s, l.Places, r)
 		switch {
 		case len(s.Nodes) == 0: // only nodes know the addresses in use
 		case len(s.Profile.PermittedNetworks) == 0:
 			s.Note("", session.Errorf(show.Config, "IP addresses are not listed because profile %s has no permitted_networks", s.Profile.Name).WithHint("pvelens list-addresses suggests some"))
 		default:
 			b := addressbook.FromInventory(s, l.Inv, nil)
-			b.TakeContainers(l.Places)
+			b.TakeContainers(runtimes)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
-		addStacks(s, l.Places, r)
 		r.LowOnMemory = map[string]show.Colour{}
 		for _, g := range show.Only(l.Guests, func(g model.Guest) bool { return g.Type == "lxc" }) { // the figure of a VM includes its cache
 			r.LowOnMemory[g.Subject()] = toolkit.ColourOfUsage(toolkit.JudgeOf(s), "GUEST_MEM_HIGH", g.Subject(), model.Ratio(g.MemoryUsedBytes, g.MemoryTotalBytes))
@@ -109,6 +109,7 @@ func addNetwork(s *session.Session, result *scan.Result, r *judge.Report) {
 
 func addServices(s *session.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
+	r.AllServices = servicelist.Rows(hosts, servicelist.Query{WithAllPorts: true})
 	r.Addresses = map[string]string{}
 	for _, h := range hosts {
 		if len(h.Addresses) > 0 {

@@ -14,8 +14,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// addStacks lists the stacks in the order of `pvelens stacks`.
-func addStacks(s *session.Session, places []*docker.DockerPlace, report *judge.Report) {
+// addStacks lists the stacks in the order of `pvelens stacks`, and returns what it has read.
+func addStacks(s *session.Session, places []*docker.DockerPlace, report *judge.Report) []stackread.Runtime {
 	runtimes := stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), composefiles.WaitBriefly)
 	var stacks []judge.ReportStack
 	for _, r := range runtimes {
@@ -28,4 +28,5 @@ func addStacks(s *session.Session, places []*docker.DockerPlace, report *judge.R
 	})
 	report.Stacks = append([]judge.ReportStack{}, show.ProblemsFirst(stacks, judge.ReportStack.IsAmiss)...)
 	report.FilesNotSearched = stackread.Unsearched(runtimes)
+	return runtimes
 }
