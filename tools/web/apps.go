@@ -1,29 +1,34 @@
 package web
 
 import (
+	"cmp"
+	"strings"
+
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/show"
 )
 
 // An appCard is one entry of the start page.
 type appCard struct{ Name, URL, Detail, Warning string }
 
-// appCards gives each application a card, and one more for each further link of a stack. Those with a link come first.
+// appCards gives each application a card, and one more for each further link of a stack. Those with a link come
+// first, each by name.
 func appCards(all []apps.App) (cards []appCard) {
+	warning := func(state string, p protection.Protection) string {
+		return show.Join(", ", show.If(state != model.Running, show.Either(state == model.Unknown, "state unknown", state)), p.DataWarning())
+	}
 	for _, a := range all {
 		where := a.Host
 		if a.Guest != 0 {
-			where = show.Join(" in ", show.Guest(a.GuestType, a.Guest, ""), a.Cluster)
+			where = show.Join(" in ", show.Guest(a.GuestType, a.Guest, a.GuestName), a.Cluster)
 		}
-		state := func(state string) string { return show.If(state != model.Running && state != model.Unknown, state) }
-		cards = append(cards, appCard{
-			Name: a.Title(), URL: a.URL,
-			Detail: show.Join(" · ", a.Version, where), Warning: show.Join(", ", state(a.State), a.DataWarning()),
-		})
+		cards = append(cards, appCard{Name: a.Title(), URL: a.URL, Detail: show.Join(" · ", a.Version, where), Warning: warning(a.State, a.Protection)})
 		for _, p := range a.Others {
-			cards = append(cards, appCard{Name: p.Name, URL: p.URL, Detail: show.Join(" · ", p.Version, where), Warning: state(p.State)})
+			cards = append(cards, appCard{Name: p.Name, URL: p.URL, Detail: show.Join(" · ", p.Version, where), Warning: warning(p.State, p.Protection)})
 		}
 	}
+	show.Sort(cards, func(a, b appCard) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
 	return show.ProblemsFirst(cards, func(c appCard) bool { return c.URL != "" })
 }

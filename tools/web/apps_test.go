@@ -6,21 +6,23 @@ import (
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
+	"pvelens/tools/model/protection"
 )
 
 func TestTheStartPageBeginsWithLinks(t *testing.T) {
 	where := model.Where{Guest: 110, GuestType: "qemu", GuestName: "docker"}
+	unsaved := protection.Protection{InBackup: protection.NotBackedUp}
 	got := appCards([]apps.App{
-		{Name: "broker", Where: where, State: model.Stopped, InBackup: apps.NotBackedUp},
+		{Name: "broker", Where: where, State: model.Stopped, Protection: unsaved},
 		{
 			Name: "media", Main: "radarr", Where: where, State: model.Running, Version: "6.0", URL: "http://10.0.0.5:7878",
-			Others: []apps.Part{{Name: "sonarr", State: model.Running, URL: "http://10.0.0.5:8989"}},
+			Others: []apps.Part{{Name: "lidarr", State: model.Unknown, URL: "http://10.0.0.5:8686", Protection: unsaved}},
 		},
 	})
 	want := []appCard{
-		{Name: "media (radarr)", URL: "http://10.0.0.5:7878", Detail: "6.0 · VM 110"},
-		{Name: "sonarr", URL: "http://10.0.0.5:8989", Detail: "VM 110"},
-		{Name: "broker", Detail: "VM 110", Warning: "stopped, not backed up"},
+		{Name: "lidarr", URL: "http://10.0.0.5:8686", Detail: "VM 110 (docker)", Warning: "state unknown, not backed up"},
+		{Name: "media (radarr)", URL: "http://10.0.0.5:7878", Detail: "6.0 · VM 110 (docker)"},
+		{Name: "broker", Detail: "VM 110 (docker)", Warning: "stopped, not backed up"},
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %+v", got)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/answer/overview"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/topology"
@@ -73,7 +74,9 @@ func newLabMap(v *view) *labMap {
 	m.addPortLinks(v.Services)
 	m.describe(v)
 	m.addStacks(v.Report.Stacks)
+	uninspected := overview.UninspectedNote(len(show.Only(model.Items, func(item topology.Item) bool { return item.NotInspected != "" })))
 	for i, t := range m.tiles {
+		t.uninspected = uninspected
 		if t.Own.Concerns = v.needsNumbered(model.ProblemsOf[t.ID]); m.Compact && t.Kind.IsGuest() {
 			t.Own = t.standing
 		}

@@ -3,9 +3,11 @@ package web
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/judge"
+	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
@@ -96,14 +98,24 @@ func (t *tile) Description() *panelText {
 	return &panelText{d.Headline(), fields}
 }
 
-// Differences say where a stack is not as its files have it.
-func (t *tile) Differences() []string {
+// FileNotes say how a stack agrees with its files.
+func (t *tile) FileNotes() []model.FileNote {
 	if t.Stack == nil || t.describer == nil {
 		return nil
 	}
-	return show.Each(show.Texts(t.Stack.Differences), t.describer.inLocalTime)
+	return show.Each(t.Stack.FileNotes(), func(note model.FileNote) model.FileNote {
+		note.Lines = show.Each(note.Lines, t.describer.inLocalTime)
+		return note
+	})
 }
 
 func (d *describer) inLocalTime(text string) string {
 	return show.Terminal{Zone: d.at.Location()}.LocalOn(d.at, text)
+}
+
+// stacksHeading is the first line of `pvelens stacks`.
+func stacksHeading(rows []stackRow) string {
+	states := description.TallyStacks(show.Each(rows, stackRow.Condition))
+	files := model.TallyAgreement(show.Each(rows, func(row stackRow) model.FileVerdict { return row.FileVerdict }))
+	return show.Join(". ", strings.TrimSuffix(states, "."), strings.TrimSuffix(files, "."))
 }

@@ -111,7 +111,9 @@ type relation struct {
 }
 
 // Impact is the sentence of `pvelens overview NAME`.
-func (t *tile) Impact() string { return overview.ImpactSentence(*t.graph, t.ID) }
+func (t *tile) Impact() string {
+	return show.Join(" ", overview.ImpactSentence(*t.graph, t.ID), t.uninspected)
+}
 
 // relate lists a tile's dependencies in both directions, and marks their tiles.
 func (m *labMap) relate(t *tile, key string) {

@@ -36,9 +36,11 @@ type tile struct {
 	Stack  *judge.ReportStack
 	member judge.ServiceRow
 
-	parent    *tile
-	graph     *topology.Graph
-	describer *describer // nil for what `pvelens show` does not describe
+	parent *tile
+	graph  *topology.Graph
+	// uninspected says how many machines may depend on it unseen.
+	uninspected string
+	describer   *describer // nil for what `pvelens show` does not describe
 }
 
 type foldedService struct {

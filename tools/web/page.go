@@ -16,7 +16,6 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
-	"pvelens/tools/model/description"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -193,7 +192,7 @@ func (v *view) sections() {
 	add("services", "Map", len(v.Topology.Items)+len(v.Services) > 0, v.Map.heading())
 	add("sites", "Sites", len(v.Sites) > 0 || v.isLive, uptime.Tally(v.Sites))
 	add("guests", "Guests", len(v.GuestRows) > 0, guestsHeading(v.GuestRows))
-	add("stacks", "Stacks", len(v.Map.Stacks) > 0, description.TallyStacks(show.Each(v.Map.Stacks, stackRow.Condition)))
+	add("stacks", "Stacks", len(v.Map.Stacks) > 0, stacksHeading(v.Map.Stacks))
 	add("addresses", "Addresses", len(v.Networks) > 0, addressesHeading(v.Networks))
 	add("nodes", "Nodes", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {

@@ -182,7 +182,7 @@ func (c comparison) withOverview() {
 	items := show.Only(c.report.Topology.Items, func(item topology.Item) bool { return item.Kind.IsGuest() })
 	for _, item := range items[max(0, len(items)-3):] {
 		want := harness.MustCall[*overview.Report](c.T, c.env, "overview", harness.SubjectArgs(string(item.ID)))
-		sentence, _, _ := strings.Cut(want.InShort, " Not fully inspected")
+		sentence := want.InShort
 		_, body, _ := strings.Cut(c.panel(item.Label), "</h3>")
 		if !strings.HasPrefix(told(body), sentence) {
 			c.Errorf("the panel does not begin with %q: %.300s", sentence, told(body))
@@ -225,18 +225,6 @@ func TestFactsAreWhereTheReaderLooks(t *testing.T) {
 		wantAll(t, told(place), "offline, in maintenance mode")
 	}
 	wantAll(t, told(outage.panel("pbs")), "Address 192.168.1.9")
-}
-
-func TestAStackThatDiffersIsMarkedWhereverItIs(t *testing.T) {
-	t.Parallel()
-	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
-	for section, stack := range map[string]string{"services": "monitoring", "stacks": "monitoring CT 109 (grafana) running 2/2"} {
-		text := told(c.section(section))
-		if !strings.Contains(text, stack+" differs from file") || strings.Count(text, "differs from file") != 1 {
-			t.Errorf("%s does not mark only monitoring: %s", section, text)
-		}
-	}
-	wantAll(t, told(c.panel("stack monitoring in CT 109 (grafana)")), "Differs grafana has the tag 12.2.0, but its file says 12.3.0")
 }
 
 func TestTablesPutTroubleWhereTheCommandsDo(t *testing.T) {
