@@ -14,7 +14,7 @@ func init() {
 		Keyed:    true,
 		Why:      "A database is in a container's own layer. Recreating the container, as every update does, deletes it.",
 		Detection: "A running Docker container has a file of PostgreSQL, MySQL, MongoDB or SQLite outside its mounts, and that file or " +
-			"its write-ahead log was written after the container was created. Only a deep scan and `apps` report it. The search goes by " +
+			"its write-ahead log was written after the container was created. A deep scan, `apps` and `updates` search, and other answers report what they last found. The search goes by " +
 			"name, at most twelve levels deep.",
 		Notes:  "Caches, logs, sessions, temporary files and the system's compiled tables are left out.",
 		Remedy: &Remedy{Advice: rescueAdvice},

@@ -156,15 +156,17 @@ type Container struct {
 	// Via is set if it uses the network of another container, which publishes its ports.
 	Via *ContainerVia `json:"via,omitempty"`
 
-	Told            *parse.ContainerDetail `json:"-"` // by inspect, uncleaned; nil where it told nothing
-	MaybeHost       bool                   `json:"-"` // podman names no network: it may use the guest's
-	ManuallyStopped bool                   `json:"-"` // see stoppedManually
-	Supervised      bool                   `json:"-"` // see markSupervised
-	Replaced        bool                   `json:"-"` // a task of Docker Swarm that another one followed
-	RestartsAnHour  float64                `json:"-"` // while they were counted
-	Unproven        time.Duration          `json:"-"` // how long it runs without any check having succeeded
-	Ran             time.Duration          `json:"-"` // from its last start to its end; 0 while it runs
-	Lasted          time.Duration          `json:"-"` // how long it ran each time, if it runs now and is likely to end again
+	Told *parse.ContainerDetail `json:"-"` // by inspect, uncleaned; nil where it told nothing
+	// EarlierDatabases are the loose ones that the last finished search found in it.
+	EarlierDatabases []LooseDatabase `json:"-"`
+	MaybeHost        bool            `json:"-"` // podman names no network: it may use the guest's
+	ManuallyStopped  bool            `json:"-"` // see stoppedManually
+	Supervised       bool            `json:"-"` // see markSupervised
+	Replaced         bool            `json:"-"` // a task of Docker Swarm that another one followed
+	RestartsAnHour   float64         `json:"-"` // while they were counted
+	Unproven         time.Duration   `json:"-"` // how long it runs without any check having succeeded
+	Ran              time.Duration   `json:"-"` // from its last start to its end; 0 while it runs
+	Lasted           time.Duration   `json:"-"` // how long it ran each time, if it runs now and is likely to end again
 
 	// Swarm is set for a task of Docker Swarm whose stack is Project.
 	Swarm bool `json:"-"`

@@ -4,22 +4,25 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/appfiles"
 	"pvelens/tools/show"
 )
 
-// A LooseDatabase is one that a new container would not have.
+// A LooseDatabase is one that a new container would not have. It is stored.
 type LooseDatabase struct {
 	// Path is that of a file or directory inside the container.
-	Path string
+	Path string `json:"path"`
 	// Directory is what has to be moved into a volume.
-	Directory string
+	Directory string `json:"directory"`
 	// Volume names the anonymous volume that holds it. It is "" for one in the container's own layer.
-	Volume string
+	Volume string `json:"volume,omitempty"`
 	// Source is the directory of that volume on its machine.
-	Source string
+	Source string `json:"source,omitempty"`
+	// FoundAt is zero unless it is remembered from an earlier search.
+	FoundAt time.Time `json:"found_at,omitzero"`
 }
 
 // DatabaseSearch is what was found in a container's layer, and below the root of its machine.
@@ -40,11 +43,26 @@ const DatabaseStandIn = "database"
 var serverDirectories = []string{"/var/lib/postgresql/data", "/var/lib/postgresql", "/var/lib/mysql", "/data/db"}
 
 // LooseDatabases returns every database that only this container has: first those in its layer, then those of each
-// anonymous volume. Without a search, it finds only those of a database server that has no other place to write to.
-func LooseDatabases(c Container, found DatabaseSearch) (loose []LooseDatabase) {
+// anonymous volume. Unless the search has finished, that includes those which an earlier one found. Without any search,
+// it finds only those of a database server that has no other place to write to.
+func LooseDatabases(c Container, found DatabaseSearch) []LooseDatabase {
 	if c.Told == nil || c.OneOff {
 		return nil
 	}
+	loose := looseDatabasesIn(c, found)
+	if found.Finished {
+		return loose
+	}
+	for _, earlier := range c.EarlierDatabases {
+		isKnown := slices.ContainsFunc(loose, func(db LooseDatabase) bool { return db.Volume == earlier.Volume && Below(earlier.Path, db.Path) })
+		if !isKnown {
+			loose = append(loose, earlier)
+		}
+	}
+	return show.ProblemsFirst(loose, func(db LooseDatabase) bool { return db.Volume == "" })
+}
+
+func looseDatabasesIn(c Container, found DatabaseSearch) (loose []LooseDatabase) {
 	mounts := c.Told.Mounts
 	isMounted := func(file string) bool {
 		return slices.ContainsFunc(mounts, func(m parse.ContainerMount) bool { return Below(file, m.Destination) })

@@ -21,7 +21,7 @@ func init() {
 	}, checkDatabaseFiles)
 }
 
-// checkDatabaseFiles reports what only a search finds. The check of containers reports the rest.
+// checkDatabaseFiles reports what only a new search finds. The check of containers reports the rest.
 func checkDatabaseFiles(t *Target) (findings []*judge.Finding) {
 	if t.Runtime.Place.Runtime != string(services.Docker) || t.Runtime.Place.User != "" || len(t.Runtime.Containers) == 0 {
 		t.NotApplicable("root's Docker has no container")

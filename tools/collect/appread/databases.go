@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
 	"pvelens/tools/session"
+	"pvelens/tools/show"
 )
 
 // SearchDatabases searches the running containers of root's Docker on a machine. The result is by their IDs.
@@ -40,6 +41,7 @@ func SearchDatabases(s *session.Session, place *docker.DockerPlace, h services.H
 	for _, c := range containers {
 		found[c.Container.ID] = searchOf(c.Container.Mounts, results[c.PID], results[search.machine])
 	}
+	docker.RememberDatabases(s, place, show.Each(containers, func(c services.Service) model.Container { return *c.Container }), found)
 	return found
 }
 

@@ -8,6 +8,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/history/statefile"
+	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/session"
 )
@@ -22,6 +23,8 @@ type storedList struct {
 	Seen []SeenContainer `json:"seen,omitempty"`
 	// Stacks has those of the last inspection, followed by those that were taken down.
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
+	// Databases has the loose ones that the last finished search found, by the ID of their container.
+	Databases map[string][]model.LooseDatabase `json:"databases,omitempty"`
 	// Search is where their files were last looked for.
 	Search *SearchPlan `json:"search,omitempty"`
 	// InFiles has the addresses that those files named, for the time when the machine is stopped.

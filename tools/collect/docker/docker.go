@@ -355,7 +355,7 @@ func inspectContainers(s *session.Session, p *DockerPlace) {
 	if p.Undescribed != nil {
 		p.Place.Note = show.Join("; ", p.Place.Note, undescribedText(p.Undescribed))
 	}
-	p.setContainers(model.ContainersOf(p.Place, p.Listed, told))
+	p.setContainers(withEarlierDatabases(s, p, model.ContainersOf(p.Place, p.Listed, told)))
 	rememberStacks(s, p)
 }
 

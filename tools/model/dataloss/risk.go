@@ -127,7 +127,11 @@ const MostNamed = 20
 func (e Endangered) Text() string {
 	var inLayer, inVolumes []string
 	var volumes []string
+	var age string
 	for _, db := range e.Databases {
+		if !db.FoundAt.IsZero() {
+			age = " (found at " + show.At(db.FoundAt.Unix()) + ")"
+		}
 		if db.Volume == "" {
 			inLayer = append(inLayer, db.Path)
 		} else {
@@ -137,7 +141,7 @@ func (e Endangered) Text() string {
 	}
 	return show.Join(", and ",
 		databasesIn("its own layer", inLayer),
-		databasesIn(show.Either(len(volumes) == 1, "an anonymous volume", "anonymous volumes"), inVolumes))
+		databasesIn(show.Either(len(volumes) == 1, "an anonymous volume", "anonymous volumes"), inVolumes)) + age
 }
 
 func databasesIn(place string, paths []string) string {

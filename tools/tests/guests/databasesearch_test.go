@@ -2,6 +2,7 @@ package guests
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -151,4 +152,46 @@ func TestAStackThatDiffersNamesTheDatabaseThatItWouldLose(t *testing.T) {
 			t.Errorf("the note is %q", stack.Note)
 		}
 	}
+}
+
+func TestADatabaseAtRiskIsRememberedUntilTheNextSearch(t *testing.T) {
+	t.Parallel()
+	const database = "/app/data/wiki.db"
+	g, history := harness.BehindNginx(), t.TempDir()
+	g.Entries[harness.EvidenceDir+"guest-103-apps.txt"] = "database wiki " + database + "\n"
+	// answerSearch is nil for a search that finds the database.
+	names := func(tool, args string, answerSearch func(context.Context, fixtures.Answer) fixtures.Answer) bool {
+		spoil := func(ctx context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			if c.ID() == "host-database-files" && answerSearch != nil {
+				return answerSearch(ctx, a)
+			}
+			return a
+		}
+		env := collecttest.Replay(t, g.Scenario(t), fixtures.Options{Spoil: spoil})
+		backend, _ := env.Open("") // a replay always opens
+		backend.Source, backend.History = "", history
+		text, err := json.Marshal(harness.MustCall[show.Tabler](t, env, tool, args))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.Contains(string(text), database)
+	}
+	expect := func(when string, isNamed bool) {
+		t.Helper()
+		for tool, args := range map[string]string{"status": `{}`, "show": `{"name":"wiki"}`} {
+			if names(tool, args, harness.TimedOut) != isNamed {
+				t.Errorf("%s: %s names the database: %t", when, tool, !isNamed)
+			}
+		}
+	}
+	const detailed = `{"detail":"detailed"}`
+	expect("before any search", false)
+	if !names("list_apps", detailed, nil) || !names("list_apps", detailed, harness.TimedOut) {
+		t.Error("apps lacks the database after a search, or after the next one has failed")
+	}
+	expect("after a search", true)
+	if names("list_apps", detailed, harness.NoOutput) {
+		t.Error("apps has the database after a search without it")
+	}
+	expect("after a search without it", false)
 }
