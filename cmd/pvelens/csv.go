@@ -106,7 +106,11 @@ func csvColumns(row reflect.Type) []csvColumn {
 
 // lateColumns come last, in this order. Their fields are in an embedded or nested struct, where they would move
 // released columns.
-var lateColumns = []string{"address_note", "job_finished", "in_maintenance", "via.container", "via.ports", "via.shared_ports", "app_version", "possible_users", "applications", "has_database", "databases", "security_up_to"}
+var lateColumns = []string{
+	"differs_unknown.cause", "differs_unknown.file", "differs_unknown.reason", "missing_files", "preview_command", "preview_note",
+	"address_note", "job_finished", "in_maintenance", "via.container", "via.ports", "via.shared_ports", "app_version", "possible_users",
+	"applications", "has_database", "databases", "security_up_to", "backup_weakness",
+}
 
 func withLateColumnsLast(columns []csvColumn) []csvColumn {
 	rank := func(c csvColumn) int { return slices.Index(lateColumns, strings.Join(c, ".")) }

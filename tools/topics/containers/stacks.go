@@ -72,11 +72,11 @@ type stackRow struct {
 	Swarm   bool   `json:"swarm,omitempty"`
 	// Missing names the dependencies that have no container, which may be intended.
 	Missing []string `json:"missing_services,omitempty"`
+	model.FileVerdict
 	// These are those of a [model.StackRemoval].
 	LastSeenAt      string   `json:"last_seen_at,omitempty"`
 	LeftoverVolumes []string `json:"leftover_volumes,omitzero"`
 	FilesUnchecked  bool     `json:"files_unchecked,omitempty"`
-	model.FileVerdict
 
 	removal      *model.StackRemoval
 	unseenS      *int64
