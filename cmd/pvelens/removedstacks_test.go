@@ -35,6 +35,10 @@ func newShopLab(t *testing.T, stacks string, changed map[string]string) *shopLab
 }
 
 func (lab *shopLab) change(docker dockerChange) {
+	lab.changeCommands(func(c allowlist.Command, answer fixtures.Answer) fixtures.Answer { return docker(c.ID(), answer) })
+}
+
+func (lab *shopLab) changeCommands(change func(allowlist.Command, fixtures.Answer) fixtures.Answer) {
 	spoil := func(_ context.Context, _ string, c allowlist.Command, answer fixtures.Answer) fixtures.Answer {
 		if strings.HasSuffix(c.ID(), "-compose-files") {
 			lab.searches.Store(c.ID(), true)
@@ -42,7 +46,7 @@ func (lab *shopLab) change(docker dockerChange) {
 				answer.Stdout = []byte(strings.ReplaceAll(string(answer.Stdout), "/opt/shop/", "/opt/archive/shop/"))
 			}
 		}
-		return docker(c.ID(), answer)
+		return change(c, answer)
 	}
 	lab.simulateWith(scenarios.Variant(lab.t, "probes-healthy", lab.entries), fixtures.Options{Spoil: spoil})
 	lab.backends["lab"].Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
@@ -227,11 +231,11 @@ func newRemovedDNSLab(t *testing.T) *shopLab {
 
 func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 	t.Parallel()
-	for name, cut := range testbed.QuickEntries(3, map[string]func(id string) fixtures.Answer{
+	for name, cut := range testbed.QuickEntries(3, map[string]func(mountPoint string) fixtures.Answer{
 		"by GNU's timeout":     func(string) fixtures.Answer { return fixtures.Answer{Exit: 124} },
 		"by BusyBox's timeout": func(string) fixtures.Answer { return fixtures.Answer{Exit: 143} },
-		"on a mount point": func(id string) fixtures.Answer {
-			if strings.HasSuffix(id, "-mount") {
+		"on a mount point": func(mountPoint string) fixtures.Answer {
+			if mountPoint != "/" {
 				return fixtures.Answer{Exit: 124}
 			}
 			return fixtures.Answer{Stdout: []byte(" / ext4 \n /opt ext4 \n")}
@@ -241,9 +245,9 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 			lab := newRemovedDNSLab(t)
 			lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")
 			rootDisk := regexp.MustCompile(`(?m)^(.*)rootfs: local-lvm:vm-103-disk-0.*$`)
-			lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {
-				if strings.Contains(id, "-compose-") {
-					return cut(id)
+			lab.changeCommands(func(c allowlist.Command, answer fixtures.Answer) fixtures.Answer {
+				if strings.HasSuffix(c.ID(), "-compose-files") {
+					return cut(c.Values()["mountpoint"][0])
 				}
 				answer.Stdout = rootDisk.ReplaceAll(answer.Stdout, []byte("$0\n${1}mp7: local-lvm:vm-103-disk-7,mp=/opt,size=8G"))
 				return answer

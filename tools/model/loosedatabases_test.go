@@ -54,7 +54,11 @@ func TestOnlyDatabasesThatWouldBeLostAreLoose(t *testing.T) {
 	} {
 		container := Container{Told: &parse.ContainerDetail{}}
 		container.Image, container.Told.Created, container.Told.Mounts = c.image, &created, c.mounts
-		if got := fmt.Sprint(LooseDatabases(container, c.found)); got != c.want {
+		var loose []string
+		for _, db := range LooseDatabases(container, c.found) {
+			loose = append(loose, fmt.Sprintf("{%s %s %s %s}", db.Path, db.Directory, db.Volume, db.Source))
+		}
+		if got := fmt.Sprint(loose); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/tools/model"
+	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/backups"
@@ -62,7 +63,7 @@ func TestBackupsForPeople(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := r.(*backups.Backups)
-		if row := strings.Join(b.Tables()[0].Rows[0][:3], " "); b.Sentence != want.sentence || row != want.first || b.NeedsYou() != want.needs {
+		if row := show.Join(" ", b.Tables()[0].Rows[0]...); b.Sentence != want.sentence || !strings.HasPrefix(row, want.first+" ") || b.NeedsYou() != want.needs {
 			t.Errorf("%s: %s\n%s, needs somebody: %t", args, b.Sentence, row, b.NeedsYou())
 		}
 	}
