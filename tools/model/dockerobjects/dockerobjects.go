@@ -85,6 +85,8 @@ type Machine struct {
 	Mounted map[string][]parse.GuestMount
 	// InVolumes is what the search for databases has found.
 	InVolumes appfiles.Listing
+	// BoundLinks are the symlinks on the way to [Machine.BoundPaths].
+	BoundLinks parse.Symlinks
 }
 
 const shortID = 12

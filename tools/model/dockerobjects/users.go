@@ -1,7 +1,6 @@
 package dockerobjects
 
 import (
-	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -31,7 +30,7 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 	if path.IsAbs(v.Path) {
 		directory = strings.TrimSuffix(model.CleanPath(v.Path), "/_data")
 	}
-	resolved := m.Files.Links.Resolve(directory)
+	directories := append(m.resolve(directory), directory)
 	isMounted := func(mount parse.ContainerMount) bool { return mount.Type == "volume" && mount.Name == v.Name }
 	isBound := func(mount parse.ContainerMount) bool {
 		if mount.Type != "bind" {
@@ -39,11 +38,12 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 		}
 		source := model.CleanPath(mount.Source)
 		isInData := strings.Contains(source+"/", "/volumes/"+v.Name+"/_data/") // by whichever path
-		return isInData || model.Below(source, directory) || model.Below(source, usual) || model.Below(source, resolved)
+		return isInData || model.Below(source, usual) || slices.ContainsFunc(directories, func(d string) bool { return model.Below(source, d) })
 	}
 	isWritableFromAbove := func(mount parse.ContainerMount) bool {
 		source := model.CleanPath(mount.Source)
-		return mount.Type == "bind" && !mount.ReadOnly && (model.Below(directory, source) || model.Below(resolved, source) || source == defaultVolumes)
+		isAbove := source == defaultVolumes || slices.ContainsFunc(directories, func(d string) bool { return model.Below(d, source) })
+		return mount.Type == "bind" && !mount.ReadOnly && isAbove
 	}
 	isInKernel := func(mount parse.GuestMount) bool { // whose root is relative to its filesystem
 		root := mount.Root + "/"
@@ -79,10 +79,10 @@ func (m Machine) withIndirect(c model.Container, isOfDocker bool) []parse.Contai
 	mounts := slices.Clone(c.Mounts)
 	for _, mount := range c.Mounts {
 		if source := m.boundPath(mount, isOfDocker); path.IsAbs(source) {
-			mount.Type, mount.Source = "bind", source
-			resolved := mount
-			resolved.Source = m.Files.Links.Resolve(source)
-			mounts = append(mounts, mount, resolved)
+			mount.Type = "bind"
+			for _, mount.Source = range append(m.resolve(source), source) {
+				mounts = append(mounts, mount)
+			}
 		}
 	}
 	return mounts
@@ -104,12 +104,11 @@ func (m Machine) BoundPaths() (paths []string) {
 	return show.Only(paths, path.IsAbs)
 }
 
-// AddLinks adds to the symlinks of Files, which it may share with others.
-func (m *Machine) AddLinks(links parse.Symlinks) {
-	all := parse.Symlinks{}
-	maps.Copy(all, m.Files.Links)
-	maps.Copy(all, links)
-	m.Files.Links = all
+// resolve returns where a path may lead. The search for files starts in Docker's volumes even if a symlink leads there,
+// so its links and BoundLinks can know one directory under different paths.
+func (m Machine) resolve(source string) []string {
+	byFiles := m.Files.Links.Resolve(source)
+	return []string{byFiles, m.BoundLinks.Resolve(source), m.BoundLinks.Resolve(byFiles)}
 }
 
 // An imageMount is a mount of the type image. Docker reports only the reference that it was created with.

@@ -67,7 +67,7 @@ func TestASymlinkLeadsABindIntoAVolume(t *testing.T) {
 	if got := m.BoundPaths(); !slices.Equal(got, []string{"/usr/local/link", "/tank/device"}) {
 		t.Errorf("got the paths %q", got)
 	}
-	m.AddLinks(parse.Symlinks{"/usr/local/link": "/var/lib/docker/volumes/notes/_data"})
+	m.BoundLinks = parse.Symlinks{"/usr/local/link": "/var/lib/docker/volumes/notes/_data"}
 	if got := m.Volumes([]stackfiles.Volume{{Name: "notes"}})[0]; got.State != Used {
 		t.Errorf("got %+v", got)
 	}

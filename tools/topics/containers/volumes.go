@@ -101,7 +101,7 @@ func readUnusedVolumes(s *session.Session, p *docker.DockerPlace, m *dockerobjec
 		func() {
 			files, _ := composefiles.Read(s, p, composefiles.WaitUntilSure) // without them, paths count as written
 			m.Files = files.Search
-			m.AddLinks(pathsearch.Read(s, p, nil, m.BoundPaths()).Links)
+			m.BoundLinks = pathsearch.Read(s, p, nil, m.BoundPaths()).Links
 		},
 		func() {
 			if p.Guest != nil && !s.Profile.AllowsOnlyReports() {
