@@ -263,6 +263,7 @@ var unpromised = map[string]string{
 	"package-log for guest_health_summary":       suppliesLeads,
 	"lxc-package-log for guest_health_summary":   suppliesLeads,
 	"lxc-changed-files for guest_health_summary": suppliesLeads,
+	"lxc-data-paths for guest_health_summary":    suppliesLeads,
 
 	"mounts for reboot":             listsAffectedServices,
 	"lxc-services for reboot":       listsAffectedServices,
