@@ -37,6 +37,7 @@ func pageWithServices(t *testing.T, name string) string {
 	}
 	r.Usage = []model.UsageChart{{Title: "tank"}}
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
+	r.AllServices = servicelist.Rows(hosts, servicelist.Query{WithAllPorts: true})
 	return written(t, r)
 }
 

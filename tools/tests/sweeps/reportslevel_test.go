@@ -35,7 +35,12 @@ var sentElsewhere = map[string]string{
 	"lxc-ping":       needsNetworkWithoutNode,
 	"lxc-neighbours": needsNetworkWithoutNode,
 	"node-tasks":     "it needs a guest that was replaced since the last call",
+
+	"lxc-busybox-compose-files":  needsBusyBox,
+	"qemu-busybox-compose-files": needsBusyBox,
 }
+
+const needsBusyBox = "it needs a guest without GNU's tools; TestAMachineWithoutGNUsToolsIsSearchedAllTheSame has one"
 
 const needsNetworkWithoutNode = "it needs a network in which only guests have addresses; TestGuestsProbeWhereNoNodeHasAnAddress has one"
 
