@@ -38,7 +38,7 @@ func (m Machine) usersOfVolume(v stackfiles.Volume) (u users) {
 		}
 		source := model.CleanPath(mount.Source)
 		isInData := strings.Contains(source+"/", "/volumes/"+v.Name+"/_data/") // by whichever path
-		return isInData || model.Below(source, usual) || slices.ContainsFunc(directories, func(d string) bool { return model.Below(source, d) })
+		return isInData || model.Below(source, usual) || model.BelowAny(source, directories)
 	}
 	isWritableFromAbove := func(mount parse.ContainerMount) bool {
 		source := model.CleanPath(mount.Source)

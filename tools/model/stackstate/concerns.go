@@ -95,7 +95,7 @@ func (c Concern) problem() (problem, fixes string) {
 	case FileOnOtherDisk:
 		return model.UnknownOnOtherDisk(c.files[0]).Reason, ""
 	case InputsNotRead:
-		return "which further files " + file + " uses could not be read", "name them without variables or spaces, and like YAML or env files"
+		return model.UnknownByInputs.Reason(file), "name them without variables or spaces, and like YAML or env files"
 	case LinkNotRead:
 		return file + " is a symlink to a file that is on a share, or not named like a YAML or env file", ""
 	case NoFilter:

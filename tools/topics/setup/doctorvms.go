@@ -124,11 +124,7 @@ func vmCommand(s *session.Session, entry string) string {
 	if strings.Contains(entry, "[") { // an IPv6 address, which a shell would take for a pattern
 		entry = desktop.Current.Quote(entry)
 	}
-	words := []string{"pvelens", "init", "--vm", entry}
-	if s.Source == "" {
-		words = append(words, s.ProfileFlags()...)
-	}
-	return strings.Join(words, " ")
+	return s.InitCommand("--vm " + entry)
 }
 
 // loginSteps reports on an entry of vms, and on its gate.
