@@ -13,7 +13,9 @@ import (
 // also checks the mounts above that. A node cannot look into a VM.
 func startsAtDisk(c allowlist.Command, h host) bool {
 	start := strings.Join(c.Values()["mountpoint"], "")
-	if start == "" || start == "/" || c.Form().Effect.Has(allowlist.Agent) && h.vmid == 0 {
+	hasFurtherStart := start != "" && start != "/"
+	isRelayedToVM := c.Form().Effect.Has(allowlist.Agent) && h.vmid == 0
+	if !hasFurtherStart || isRelayedToVM {
 		return true
 	}
 	pid := "self"

@@ -63,7 +63,11 @@ func (l lookup) isOfOtherRoute() bool {
 // isWrong reports whether the machine that the route means is known, and known not to have the address.
 func (l lookup) isWrong() bool {
 	meant := l.hop.Next
-	return meant != nil && (l.holder != nil || meant.Has(services.PortsPart) && len(meant.Addresses) > 0)
+	if meant == nil {
+		return false
+	}
+	hasKnownAddresses := meant.Has(services.PortsPart) && len(meant.Addresses) > 0
+	return l.holder != nil || hasKnownAddresses
 }
 
 // matchUpstreamName keeps a stale DNS record from passing for a fault of the machine to which it leads.

@@ -34,7 +34,8 @@ func crowdedNetworks(m *locate.Machine) (crowded []string) {
 			continue
 		}
 		for _, network := range networksOf(s) {
-			if stacks[network] = show.AppendOnce(stacks[network], s.Container.Project); len(stacks[network]) > mostStacks {
+			stacks[network] = show.AppendOnce(stacks[network], s.Container.Project)
+			if len(stacks[network]) > mostStacks {
 				crowded = show.AppendOnce(crowded, network)
 			}
 		}

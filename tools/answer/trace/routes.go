@@ -52,10 +52,11 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 		w.client = connectionOf(last)
 	}
 	w.check(true)
-	w.client = nil  // it is the subject
+	w.client = nil // it is the subject
+	isByName := last.Upstream.Host != "" && !last.Upstream.Address().IsValid() && !last.Upstream.Internal
 	if !w.isProxy { // what else a proxy serves does not matter
 		w.checkDependencies()
-	} else if isByName := last.Upstream.Host != "" && !last.Upstream.Address().IsValid(); isByName && t.Failing && !last.Upstream.Internal {
+	} else if isByName && t.Failing {
 		w.checkNeeds(w.neededResolvers())
 	}
 	client := visitorOf(t.Via[0].Proxy)

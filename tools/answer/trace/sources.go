@@ -216,7 +216,8 @@ func (v sourceView) mayBeCreated(s services.Service, mount parse.ContainerMount,
 	status, isPresent := v.paths.StatusOf(mount.Source)
 	isAsDockerMakesIt := isPresent && status.Mode == fs.ModeDir|0o755 && status.UID == 0
 	mayBeUntouched := status.BornAt.IsZero() || status.BornAt.Equal(status.ModifiedAt)
-	return isAsDockerMakesIt && mayBeUntouched && now.Sub(s.StartedAt) < lately && now.Sub(status.ModifiedAt) < lately
+	isRecent := now.Sub(s.StartedAt) < lately && now.Sub(status.ModifiedAt) < lately
+	return isAsDockerMakesIt && mayBeUntouched && isRecent
 }
 
 // holds reports whether a running container has at a destination what is now at a path. An unknown symlink on that
@@ -224,7 +225,8 @@ func (v sourceView) mayBeCreated(s services.Service, mount parse.ContainerMount,
 func (v sourceView) holds(s services.Service, name, destination string) (isHeld, isKnown bool) {
 	held := topMount(v.tables[s.PID], path.Clean(destination))
 	below := model.MountAt(name, v.ownTable)
-	if held == nil || below == nil || held.Device != below.Device || strings.HasSuffix(held.Root, "//deleted") {
+	isOnSameDevice := held != nil && below != nil && held.Device == below.Device
+	if !isOnSameDevice || strings.HasSuffix(held.Root, "//deleted") {
 		return false, false
 	}
 	return held.Root == path.Join(below.Root, strings.TrimPrefix(name, below.Target)), true

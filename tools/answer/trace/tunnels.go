@@ -52,7 +52,8 @@ func MayUseUnknownTunnel(t locate.Target) bool {
 		name = t.Via[0].Route.Host
 	}
 	isAddress := routes.Upstream{Host: name}.Address().IsValid()
-	mayBePublic := name == "*" || strings.Contains(name, ".") && !isAddress && !routes.IsLocalName(name, nil)
+	isPublicName := strings.Contains(name, ".") && !isAddress && !routes.IsLocalName(name, nil)
+	mayBePublic := name == "*" || isPublicName
 	hasKnownTunnel := slices.ContainsFunc(t.Via, func(hop locate.Hop) bool { return hop.Route.Tunnel && !hop.Route.Remembered })
 	return mayBePublic && !hasKnownTunnel && !t.Failing
 }

@@ -25,7 +25,7 @@ type storedList struct {
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
 	// Databases has the loose ones that the last finished search found, by the ID of their container.
 	Databases map[string][]model.LooseDatabase `json:"databases,omitempty"`
-	// Search is where their files were last looked for.
+	// Search is where Compose files were last looked for.
 	Search *SearchPlan `json:"search,omitempty"`
 	// InFiles has the addresses that those files named, for the time when the machine is stopped.
 	InFiles []stackstate.NamedAddress `json:"in_files,omitempty"`

@@ -26,7 +26,7 @@ type Coverage string
 // The values of [Coverage].
 const (
 	BackedUp Coverage = model.BackupYes
-	// PartlyBackedUp has data that is in no backup, and other data that is or may be in one.
+	// PartlyBackedUp means that some data is not backed up, and the rest is or may be.
 	PartlyBackedUp Coverage = "partly"
 	NotBackedUp    Coverage = model.BackupNo
 	MaybeBackedUp  Coverage = model.BackupUnknown

@@ -92,7 +92,9 @@ func Trees(stacks []string, links parse.Symlinks) (trees []string) {
 			continue
 		}
 		tree := path.Dir(parent)
-		if isHidden := strings.HasPrefix(path.Base(parent), "."); isHidden || strings.Count(tree, "/") < 2 || slices.Contains(systemDirectories, tree) {
+		isHidden := strings.HasPrefix(path.Base(parent), ".")
+		isTooBroad := strings.Count(tree, "/") < 2 || slices.Contains(systemDirectories, tree)
+		if isHidden || isTooBroad {
 			tree = parent
 		}
 		trees = show.AppendOnce(trees, tree)

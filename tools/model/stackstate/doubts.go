@@ -70,7 +70,7 @@ const (
 // A Value is a kind of thing that files take from their machine or its network.
 type Value string
 
-// The kinds, as they stand in a sentence.
+// Each constant is the phrase that messages use.
 const (
 	Port    Value = "a port"
 	Address Value = "a fixed address"
