@@ -109,3 +109,12 @@ func Steps(fix string) (say, line string) {
 	}
 	return fix, ""
 }
+
+// JoinWithAnd lists words as in "a, b and c".
+func JoinWithAnd(words []string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " and " + words[last]
+}

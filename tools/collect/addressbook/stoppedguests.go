@@ -140,22 +140,14 @@ const mostLabelled = 24
 // labelsOf names guests so that a reason fits into [show.MaxText] beside them. Many get only their VMIDs.
 func labelsOf(guests []*inventory.Place) string {
 	const mostBytes = 160
-	if labels := joinWithAnd(show.Each(guests, func(p *inventory.Place) string { return p.Who() })); len(labels) <= mostBytes {
+	if labels := show.JoinWithAnd(show.Each(guests, func(p *inventory.Place) string { return p.Who() })); len(labels) <= mostBytes {
 		return labels
 	}
 	vmids := show.Each(guests, func(p *inventory.Place) string { return strconv.Itoa(p.VMID) })
 	if len(vmids) > mostLabelled {
 		vmids = append(vmids[:mostLabelled], fmt.Sprintf("%d more", len(guests)-mostLabelled))
 	}
-	return "guests " + joinWithAnd(vmids)
-}
-
-func joinWithAnd(words []string) string {
-	last := len(words) - 1
-	if last < 1 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
+	return "guests " + show.JoinWithAnd(vmids)
 }
 
 // doubtAbout names guests in one sentence. It returns "" unless they are all stopped.
@@ -181,7 +173,7 @@ func namesOf(guests []*inventory.Place) string {
 	const mostNamed = 8
 	names := show.Each(guests, func(p *inventory.Place) string { return show.ID(p.Name) })
 	if len(names) <= mostNamed {
-		return joinWithAnd(names)
+		return show.JoinWithAnd(names)
 	}
 	return show.Few(names)
 }

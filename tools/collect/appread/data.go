@@ -34,24 +34,11 @@ func runForProcesses(s *session.Session, place *docker.DockerPlace, command stri
 	}
 	slices.Sort(pids)
 	for batch := range slices.Chunk(pids, session.MaxInits) {
-		out, err := runFind(s, place, command, show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })...)
+		out, err := docker.RunFind(s, place, command, show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })...)
 		s.Tolerate(place.ProblemNode(), err)
-		joined = append(joined, out...)
+		joined = append(joined, out.Stdout...)
 	}
 	return joined
-}
-
-// runFind returns what a search has printed, also if it has failed. find exits with 1 if a process has ended meanwhile.
-func runFind(s *session.Session, place *docker.DockerPlace, command string, pids ...string) ([]byte, error) {
-	out, err := docker.RunOn(s, place, command, pids...)
-	switch {
-	case err != nil:
-	case out.Exit == session.ExitTimedOut:
-		err = session.Errorf(show.Timeout, "%s: %s exceeded its time limit", place.Name(), out.Form.ID)
-	case out.Exit > 1:
-		err = session.Wrapf(session.FailureOf(out), "%s", place.Name())
-	}
-	return out.Stdout, err
 }
 
 // ReadTables reads the mounts of a running guest's containers, and of a VM itself. One command serves an LXC guest

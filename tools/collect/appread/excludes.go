@@ -36,6 +36,6 @@ func excludesOnRoot(s *session.Session, place *docker.DockerPlace) ([]string, er
 	if err != nil {
 		return nil, err
 	}
-	out, err := runFind(s, docker.NewDockerHost(place.Entry), "database-files", pid, pid, string(anonymousVolumes))
-	return appfiles.PxarExcludes(out, pid), err
+	out, err := docker.RunFind(s, docker.NewDockerHost(place.Entry), "database-files", pid, pid, string(anonymousVolumes))
+	return appfiles.PxarExcludes(out.Stdout, pid), err
 }

@@ -1,20 +1,18 @@
 package containerhistory
 
 import (
-	"os"
 	"slices"
 	"time"
 
 	"pvelens/allowlist"
 	"pvelens/tools/collect/inventory"
-	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/session"
 )
 
-// A storedList is what root's Docker last listed on a machine. It is never a source of facts about the present.
-type storedList struct {
+// A List is what root's Docker last listed on a machine. It is never a source of facts about the present.
+type List struct {
 	// IDs are in the order of the list, and a guess at what the next one will have; see dockerbundles.go.
 	IDs []string `json:"ids"`
 	// FailedAt is when the bundle last failed for a reason that may last.
@@ -53,7 +51,7 @@ func (p SearchPlan) Equal(other SearchPlan) bool {
 const bundlePause = 24 * time.Hour
 
 // Expected is nil if one command cannot inspect the containers, or if the file has been damaged.
-func (l storedList) Expected() []string {
+func (l List) Expected() []string {
 	if time.Since(l.FailedAt).Abs() < bundlePause {
 		return nil
 	}
@@ -65,34 +63,12 @@ func (l storedList) Expected() []string {
 	return l.IDs
 }
 
-// ContainersFile is "" if no history is kept, and for a recording.
-func ContainersFile(s *session.Session, p *inventory.Place) string {
-	if s.Source != "" {
-		return ""
-	}
-	return p.ForSession().HistoryFile(s.Backend, "containers-%s.json")
-}
-
-func Load(s *session.Session, p *inventory.Place) storedList { return ReadList(ContainersFile(s, p)) }
-
-func ReadList(file string) (list storedList) {
-	if statefile.ReadJSON(file, statefile.LargestCache, &list) != nil {
-		return storedList{}
-	}
-	return list
-}
-
-// StoreList ignores errors. doctor reports them, and the ports and addresses in a stack's files stay taken without it.
-func StoreList(s *session.Session, file string, list storedList) {
-	if file != "" && os.MkdirAll(s.History, 0o700) == nil {
-		_ = statefile.Replace(file, "", statefile.JSON(list))
-	}
-}
-
+// PauseBundle keeps a VM's containers from being inspected together with their list for a while.
 func PauseBundle(s *session.Session, p *inventory.Place) {
-	list := Load(s, p)
-	list.FailedAt = time.Now()
-	StoreList(s, ContainersFile(s, p), list)
+	FileOfGuest(s, p).Change(func(list *List) bool {
+		list.FailedAt = time.Now()
+		return true
+	})
 }
 
 // A SeenContainer is one that root's Docker has listed in some call.

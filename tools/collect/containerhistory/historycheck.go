@@ -34,7 +34,7 @@ func Check(s *session.Session) error {
 	for _, entry := range entries {
 		file := filepath.Join(s.History, entry.Name())
 		isList := strings.HasPrefix(entry.Name(), "containers-") && filepath.Ext(file) == ".json"
-		if isList && statefile.ReadJSON(file, statefile.LargestCache, new(storedList)) != nil {
+		if isList && statefile.ReadJSON(file, statefile.LargestCache, new(List)) != nil {
 			return fmt.Errorf("%s is damaged", file)
 		}
 	}

@@ -1,7 +1,6 @@
 package docker
 
 import (
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -14,26 +13,21 @@ import (
 	"pvelens/tools/show"
 )
 
-// seenFile is "" if no history is kept.
-func seenFile(s *session.Session, p *DockerPlace) string {
+func seenFile(s *session.Session, p *DockerPlace) containerhistory.File {
 	if p.Guest != nil {
-		return containerhistory.ContainersFile(s, p.Guest)
+		return containerhistory.FileOfGuest(s, p.Guest)
 	}
-	identity := inventory.IdentityFile(s, p.Entry)
-	if identity == "" {
-		return ""
-	}
-	return filepath.Join(s.History, "containers-"+filepath.Base(identity))
+	return containerhistory.FileOfHost(s, p.Entry)
 }
 
 // LoadSeenContainers returns what calls have seen on a machine. It sends nothing.
 func LoadSeenContainers(s *session.Session, p *DockerPlace) []containerhistory.SeenContainer {
-	return show.Each(containerhistory.ReadList(seenFile(s, p)).Seen, show.Cleaned)
+	return show.Each(seenFile(s, p).Read().Seen, show.Cleaned)
 }
 
 // HadContainers reports whether the last list of a machine's Docker had any.
 func HadContainers(s *session.Session, p *DockerPlace) bool {
-	list := containerhistory.ReadList(seenFile(s, p))
+	list := seenFile(s, p).Read()
 	if list.Seen == nil { // as in a file of 1.1.0
 		return len(list.IDs) > 0
 	}
@@ -48,11 +42,14 @@ func (p *DockerPlace) ListsDocker() bool {
 
 // rememberSeen stores a whole list, and marks what it lacks as gone.
 func rememberSeen(s *session.Session, p *DockerPlace) {
-	file := seenFile(s, p)
-	if file == "" || !p.ListsDocker() {
-		return
+	if p.ListsDocker() {
+		seenFile(s, p).Change(func(list *containerhistory.List) bool {
+			return renewSeen(list, p, s.Begun.UTC().Truncate(time.Second))
+		})
 	}
-	now := s.Begun.UTC().Truncate(time.Second)
+}
+
+func renewSeen(list *containerhistory.List, p *DockerPlace, now time.Time) (hasChanged bool) {
 	var seen []containerhistory.SeenContainer
 	isListed := map[[2]string]bool{}
 	for _, c := range p.Listed {
@@ -61,7 +58,7 @@ func rememberSeen(s *session.Session, p *DockerPlace) {
 			isListed[[2]string{c.Name, compose.Project}] = true
 		}
 	}
-	list, most := containerhistory.ReadList(file), len(seen)+inventory.MostGone
+	most := len(seen) + inventory.MostGone
 	for _, c := range list.Seen {
 		if !isListed[[2]string{c.Name, c.Stack}] && now.Sub(c.LastSeen) < inventory.KeepGoneFor && len(seen) < most {
 			c.Gone = true
@@ -75,10 +72,9 @@ func rememberSeen(s *session.Session, p *DockerPlace) {
 	if hasStaleIDs {
 		list.IDs = nil
 	}
-	if hasStaleIDs || !slices.EqualFunc(list.Seen, seen, isSame) {
-		list.Seen = seen
-		containerhistory.StoreList(s, file, list)
-	}
+	hasChanged = hasStaleIDs || !slices.EqualFunc(list.Seen, seen, isSame)
+	list.Seen = seen
+	return hasChanged
 }
 
 // ListRootRuntime returns what root's Docker, or else root's Podman, lists on a machine, or why it lists nothing.
@@ -144,8 +140,9 @@ func rememberIDs(s *session.Session, p *DockerPlace, ids []string) {
 	if p.Place.Type != "qemu" || p.Fallback != nil || p.Place.Runtime != "docker" || p.isRootlessDocker() {
 		return
 	}
-	if list := containerhistory.Load(s, p.Guest); !slices.Equal(list.IDs, ids) {
+	seenFile(s, p).Change(func(list *containerhistory.List) bool {
+		hasChanged := !slices.Equal(list.IDs, ids)
 		list.IDs = ids
-		containerhistory.StoreList(s, containerhistory.ContainersFile(s, p.Guest), list)
-	}
+		return hasChanged
+	})
 }

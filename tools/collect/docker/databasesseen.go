@@ -40,12 +40,11 @@ func withEarlierDatabases(s *session.Session, p *DockerPlace, containers []model
 }
 
 func changeDatabases(s *session.Session, p *DockerPlace, change func(map[string][]model.LooseDatabase)) {
-	file := seenFile(s, p)
-	list := containerhistory.ReadList(file)
-	all := map[string][]model.LooseDatabase{}
-	maps.Copy(all, list.Databases)
-	if change(all); !maps.EqualFunc(all, list.Databases, slices.Equal) {
-		list.Databases = all
-		containerhistory.StoreList(s, file, list)
-	}
+	seenFile(s, p).Change(func(list *containerhistory.List) bool {
+		before := list.Databases
+		list.Databases = map[string][]model.LooseDatabase{}
+		maps.Copy(list.Databases, before)
+		change(list.Databases)
+		return !maps.EqualFunc(before, list.Databases, slices.Equal)
+	})
 }

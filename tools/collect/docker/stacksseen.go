@@ -16,7 +16,7 @@ import (
 
 // LoadSeenStacks returns the stacks that calls have seen in root's Docker on a machine. It sends nothing.
 func LoadSeenStacks(s *session.Session, p *DockerPlace) []stackstate.Seen {
-	list := containerhistory.ReadList(seenFile(s, p))
+	list := seenFile(s, p).Read()
 	return show.Each(list.Stacks, func(stack stackstate.Seen) stackstate.Seen {
 		for _, c := range list.Seen { // a call that only lists containers renews just these
 			if c.Stack == stack.Name && c.LastSeen.After(stack.LastSeen) {
@@ -49,47 +49,43 @@ func RememberStackFiles(s *session.Session, p *DockerPlace, checked []stackstate
 
 // LoadSearchPlan returns where the last search for Compose files had to look, or nil. It sends nothing.
 func LoadSearchPlan(s *session.Session, p *DockerPlace) *containerhistory.SearchPlan {
-	return containerhistory.ReadList(seenFile(s, p)).Search
+	return seenFile(s, p).Read().Search
 }
 
 // RememberSearchPlan stores where the next search should look.
 func RememberSearchPlan(s *session.Session, p *DockerPlace, plan containerhistory.SearchPlan) {
-	file := seenFile(s, p)
-	if list := containerhistory.ReadList(file); list.Search == nil || !list.Search.Equal(plan) {
+	seenFile(s, p).Change(func(list *containerhistory.List) bool {
+		hasChanged := list.Search == nil || !list.Search.Equal(plan)
 		list.Search = &plan
-		containerhistory.StoreList(s, file, list)
-	}
+		return hasChanged
+	})
 }
 
 // LoadAddressesInFiles returns those that the last complete search of a machine found. It sends nothing.
 func LoadAddressesInFiles(s *session.Session, p *DockerPlace) []stackstate.NamedAddress {
-	return containerhistory.ReadList(seenFile(s, p)).InFiles
+	return seenFile(s, p).Read().InFiles
 }
 
 // RememberAddressesInFiles is for the result of a complete search.
 func RememberAddressesInFiles(s *session.Session, p *DockerPlace, named []stackstate.NamedAddress) {
-	file := seenFile(s, p)
-	if list := containerhistory.ReadList(file); !slices.Equal(list.InFiles, named) {
+	seenFile(s, p).Change(func(list *containerhistory.List) bool {
+		hasChanged := !slices.Equal(list.InFiles, named)
 		list.InFiles = named
-		containerhistory.StoreList(s, file, list)
-	}
+		return hasChanged
+	})
 }
 
 func changeStacks(s *session.Session, p *DockerPlace, change func([]stackstate.Seen) []stackstate.Seen) {
-	file := seenFile(s, p)
-	if file == "" {
-		return
-	}
-	list := containerhistory.ReadList(file)
 	isSame := func(a, b stackstate.Seen) bool {
 		isRecent := a.LastSeen.Sub(b.LastSeen).Abs() < inventory.SeenPrecision
 		a.LastSeen = b.LastSeen
 		return isRecent && bytes.Equal(jsonOf(a), jsonOf(b))
 	}
-	if stacks := change(list.Stacks); !slices.EqualFunc(list.Stacks, stacks, isSame) {
-		list.Stacks = stacks
-		containerhistory.StoreList(s, file, list)
-	}
+	seenFile(s, p).Change(func(list *containerhistory.List) bool {
+		before := list.Stacks
+		list.Stacks = change(before)
+		return !slices.EqualFunc(before, list.Stacks, isSame)
+	})
 }
 
 func jsonOf(stack stackstate.Seen) []byte {

@@ -97,15 +97,9 @@ func seeAutomounts(s *session.Session, place *docker.DockerPlace) error {
 
 // send returns nothing of a search that has failed, because its output may lack a symlink.
 func send(s *session.Session, place *docker.DockerPlace, request datapaths.Request) (datapaths.Search, error) {
-	const busyBoxTimedOut = 143
-	out, err := docker.RunOn(s, place, "data-paths", request.MountPoint, allowlist.SteerTo(request.Paths))
-	switch {
-	case err != nil:
+	out, err := docker.RunFind(s, place, "data-paths", request.MountPoint, allowlist.SteerTo(request.Paths))
+	if err != nil {
 		return datapaths.Search{}, err
-	case out.Exit == session.ExitTimedOut, out.Exit == busyBoxTimedOut:
-		return datapaths.Search{}, session.Errorf(show.Timeout, "%s: %s exceeded its time limit", place.Name(), out.Form.ID)
-	case out.Exit > 1:
-		return datapaths.Search{}, session.Wrapf(session.FailureOf(out), "%s", place.Name())
 	}
 	return request.Parse(out.Stdout, out.Stderr), nil
 }

@@ -52,7 +52,7 @@ func expectedIDs(s *session.Session, p *inventory.Place) []string {
 	if !MayBundle(s, p) || !s.Permits(vmSurveyBundle) || s.IsMonitor() || !s.Whole && !surveysInspect(s).Load() {
 		return nil
 	}
-	return containerhistory.Load(s, p).Expected()
+	return containerhistory.FileOfGuest(s, p).Read().Expected()
 }
 
 // askVM sends a command to a VM that may be asked, and its survey if possible as the bundle.

@@ -69,7 +69,7 @@ func (e Endangered) script() (script string, ok bool) {
 // client is the command with which root reaches the container's runtime, or nil.
 func (e Endangered) client() []string {
 	switch c := e.Container; {
-	case c.Runtime == "" && c.User == "":
+	case c.IsOfRootDocker():
 		return []string{string(runtimes.Docker)}
 	case c.Runtime == "":
 		return runtimes.RootlessDockerClient(c.User, c.UID)

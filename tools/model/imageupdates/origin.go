@@ -60,7 +60,7 @@ func (d *Daemon) canCompose(c *Container) bool {
 	isLost := func(file string) bool { return !path.IsAbs(file) || model.IsPiped(file) }
 	isService := c.of.Service != "" && !strings.HasPrefix(c.of.Service, "-") && !c.of.OneOff
 	hasFiles := len(c.of.ConfigFiles) > 0 && path.IsAbs(c.of.WorkingDir) && !slices.ContainsFunc(slices.Concat(c.of.ConfigFiles, c.envFiles()), isLost)
-	return c.of.Runtime == "" && c.of.User == "" && isService && hasFiles && d.managerOf(c.of) == ""
+	return c.of.IsOfRootDocker() && isService && hasFiles && d.managerOf(c.of) == ""
 }
 
 // compose repeats the origin of a container for which [Daemon.canCompose] is true.

@@ -52,8 +52,8 @@ func labelWith(name, url string) string {
 func (n Names) List(urls []string) string {
 	const most = 8
 	labels := show.Each(urls, n.Label)
-	if last := len(labels) - 1; last > 0 && last < most {
-		return strings.Join(labels[:last], ", ") + " and " + labels[last]
+	if len(labels) > 1 && len(labels) <= most {
+		return show.JoinWithAnd(labels)
 	}
 	return show.Few(labels)
 }

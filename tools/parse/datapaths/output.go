@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 	"unicode"
 
@@ -148,12 +147,6 @@ func IsFixed(name string) bool {
 }
 
 var (
-	fixedPaths   = pathPattern(allowlist.FixedDataPaths)
-	settingsName = pathPattern(allowlist.SettingsName)
+	fixedPaths   = parse.FindPattern(allowlist.FixedDataPaths)
+	settingsName = parse.FindPattern(allowlist.SettingsName)
 )
-
-func pathPattern(basic string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(` + strings.NewReplacer(`\(`, `(`, `\)`, `)`, `\|`, `|`).Replace(basic) + `)$`)
-	})
-}

@@ -2,13 +2,12 @@ package stackfiles
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"unicode"
 
 	"pvelens/allowlist"
+	"pvelens/tools/parse"
 )
 
 // What a search says of a path.
@@ -97,19 +96,13 @@ func startOf(file string) string {
 
 // The patterns of the search, in Go's syntax.
 var (
-	places     = pathPattern(allowlist.ComposePlaces)
-	skipped    = pathPattern(allowlist.ComposeSkipped)
-	deepPlaces = pathPattern(allowlist.ComposeDeepPlaces)
-	yamlFiles  = pathPattern(allowlist.YAMLFiles)
-	datedFiles = pathPattern(allowlist.DatedInputs)
-	inputFiles = pathPattern(allowlist.ComposeInputs)
+	places     = parse.FindPattern(allowlist.ComposePlaces)
+	skipped    = parse.FindPattern(allowlist.ComposeSkipped)
+	deepPlaces = parse.FindPattern(allowlist.ComposeDeepPlaces)
+	yamlFiles  = parse.FindPattern(allowlist.YAMLFiles)
+	datedFiles = parse.FindPattern(allowlist.DatedInputs)
+	inputFiles = parse.FindPattern(allowlist.ComposeInputs)
 )
-
-func pathPattern(basic string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(` + strings.NewReplacer(`\(`, `(`, `\)`, `)`, `\|`, `|`).Replace(basic) + `)$`)
-	})
-}
 
 // IsInput reports whether the search lists a file of this name in a directory to which it is steered.
 func IsInput(file string) bool {
