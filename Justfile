@@ -62,8 +62,8 @@ pictures:
     bash .ci/page-picture
 
 lint:
-    go vet -tags ci ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
-    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags ci ./... ./fixtures/testdata/samples ./fixtures/testdata/testbed
+    go vet -tags ci ./... ./fixtures/testdata/recordings ./fixtures/testdata/samples ./fixtures/testdata/testbed
+    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 -tags ci ./... ./fixtures/testdata/recordings ./fixtures/testdata/samples ./fixtures/testdata/testbed
 
 # all benchmarks take minutes; name one to run it alone
 bench which=".":

@@ -123,7 +123,7 @@ func reach(id string) string {
 	case f.Effect.Has(allowlist.Agent):
 		return "via the guest agent"
 	case f.Effect.Has(allowlist.Enters):
-		return "entered the container"
+		return "entered the guest"
 	}
 	return "from the host"
 }

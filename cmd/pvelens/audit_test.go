@@ -64,7 +64,7 @@ func TestAuditTellsWhoAskedWhatOfWhom(t *testing.T) {
 		return out.String()
 	}
 	guest := say(exitOK, "--guest", "102", "--since", "24h", "--tool", "list-guest-containers")
-	if !regexp.MustCompile(`(?m)^2\S+ \S+ +list-guest-containers +\S+ +pve1 +lxc-docker-ps +guest 102 +0 +\d+ +entered the container +"Claude at 08:00 root 1.0x+…"$`).MatchString(guest) {
+	if !regexp.MustCompile(`(?m)^2\S+ \S+ +list-guest-containers +\S+ +pve1 +lxc-docker-ps +guest 102 +0 +\d+ +entered the guest +"Claude at 08:00 root 1.0x+…"$`).MatchString(guest) {
 		t.Errorf("not who entered 102, when and why:\n%s", guest)
 	}
 	for _, l := range strings.Split(guest, "\n") {
@@ -106,7 +106,7 @@ func TestAuditTellsWhoAskedWhatOfWhom(t *testing.T) {
 // TestAuditTellsWhoWasEntered: a program in a container's network counts, and a VM is
 // never entered.
 func TestAuditTellsWhoWasEntered(t *testing.T) {
-	for form, want := range map[string]string{"lxc-interfaces": "entered the container", "qemu-podman-ps": "via the guest agent", "lxc-config": "from the host", "state": ""} {
+	for form, want := range map[string]string{"lxc-interfaces": "entered the guest", "qemu-podman-ps": "via the guest agent", "lxc-config": "from the host", "state": ""} {
 		if got := reach(form); got != want {
 			t.Errorf("%s: %q, want %q", form, got, want)
 		}

@@ -33,7 +33,7 @@ func countsIn(text string, patterns [7]string) backupCounts {
 
 func countsInProse(text string) backupCounts {
 	text = strings.Join(strings.Fields(text), " ")
-	sentence := regexp.MustCompile(`\d+ of \d+ up to date(, \d+ [a-z ]+[a-z]( \([^)]*\))?)*(; \d+ volumes? not backed up)?`).FindString(text)
+	sentence := regexp.MustCompile(`\d+ of \d+ fresh(, \d+ [a-z ]+[a-z]( \([^)]*\))?)*(; \d+ volumes? not backed up)?`).FindString(text)
 	return countsIn(sentence, [7]string{`(\d+) of`, `(\d+) late`, `(\d+) recent`, `(\d+) stale`, `(\d+) with no backup`, `(\d+) unknown`, `(\d+) volume`})
 }
 

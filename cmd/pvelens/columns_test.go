@@ -118,7 +118,7 @@ func TestListsExplainTheirFilters(t *testing.T) {
 		"guests --no-dhcp --json":           `"message":"Left out, because the value of dhcp is unknown`,
 		"guests --no-dhcp -o csv":           "Left out, because the value of dhcp is unknown",
 		"guests --sort memory --limit 5":    "19 guests: 17 running, 2 stopped. The order is by memory in use",
-		"show frigate":                      "on nas-backup, 1 volume left out",
+		"show frigate":                      "on nas-backup, 1 volume not backed up",
 		"guests --tags":                     "The column tags is empty.",
 		"guests --mac":                      "bc:24:11:5e:00:68",
 		"stacks --image postgres":           "paperless CT 106 (paperless) partial 2/3 postgres:17",
@@ -140,8 +140,6 @@ func TestANarrowedListLeavesOutWhatItDoesNotShow(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ command, flags, text string }{
 		{"storage", "--sort used", "ISO images"},
-		{"containers", "--volumes", "`pvelens containers --version"},
-		{"containers", "--columns name", "`pvelens containers --version"},
 	} {
 		_, plain, _ := onDemo(t, c.command)
 		_, narrowed, _ := onDemo(t, c.command+" "+c.flags)
@@ -195,12 +193,12 @@ func TestAWrongColumnOrValueIsRefusedBeforeAnythingIsRead(t *testing.T) {
 	}
 }
 
-func TestVersionsAreReadOnRequestAndRemembered(t *testing.T) {
+func TestVersionsAreReadOnceAndRemembered(t *testing.T) {
 	in, reads := countingCommands(t, fixtures.HomelabOnline(), "image-inspect")
 	for _, step := range []struct {
 		line, want string
 		readsImage bool
-	}{{"containers 104", "healthy release 2283", false}, {"containers 104 --version", "healthy v2.2.3 2283", true}, {"containers 104", "healthy v2.2.3 2283", false}} {
+	}{{"containers 104 --columns name,state", "healthy", false}, {"containers 104", "healthy v2.2.3 2283", true}, {"containers 104", "healthy v2.2.3 2283", false}} {
 		_, out, _ := in.typed(step.line)
 		if n := reads.Swap(0); !strings.Contains(inOneLine(out), step.want) || n > 0 != step.readsImage {
 			t.Errorf("%s: want %q, and read images %d times:\n%s", step.line, step.want, n, out)
@@ -277,7 +275,7 @@ func TestTroubleIsColouredAndFirst(t *testing.T) {
 		{guests.GuestsTool, `{}`, "GUEST_MEM_HIGH", ""},
 		{containers.StacksTool, `{}`, "", "partial 2/3"},
 		{mcpTool(stackTool), `{"project":"paperless"}`, "", "restarting (137)"},
-		{mcpTool("list_guest_containers"), `{}`, "", "restarting"}, // and not the container that was stopped
+		{mcpTool("list_guest_containers"), `{}`, "", "restarting (137)"}, // and not the container that was stopped
 		{backups.BackupsTool, `{}`, "", "19 days ago !"},
 	} {
 		in := newInstallation(t, oneProfile).simulate(fixtures.HomelabOnline())

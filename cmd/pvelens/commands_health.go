@@ -30,8 +30,8 @@ var healthCommands = []*commandRecord{{
 	traits:   traits{scans: true},
 }, {
 	name: "explain", usage: "[CODE]", group: everyday, define: (*app).explainCodeCommand, takesReplay: true,
-	title: "Explain a finding code",
-	help: "Explains what a finding code means, how it is detected, and how to fix, tune or silence it. " +
+	title: "Explain a problem's code",
+	help: "Explains what a problem's code means, how it is detected, and how to fix, tune or silence it. " +
 		"Without a code it lists all codes. It does not connect to any node.",
 	examples: []string{"BACKUP_STALE", ""},
 }, {

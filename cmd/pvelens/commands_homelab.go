@@ -18,7 +18,7 @@ var homelabCommands = []*commandRecord{{
 	examples: []string{""},
 }, {
 	name: "report", usage: "[--html | --markdown | --json] [FILE]", group: everyday, define: (*app).reportCommand, takesReplay: true,
-	title:    "Save the map and all findings as HTML or Markdown",
+	title:    "Save the map and all problems as HTML or Markdown",
 	help:     homelab.ReportTool.Description + " --html writes one self-contained page. Without FILE, or with -, the report goes to stdout. A new file gets mode 600; an existing one keeps its permissions.",
 	examples: []string{"--html homelab.html", "--markdown"},
 }, {
@@ -40,12 +40,12 @@ var homelabCommands = []*commandRecord{{
 	examples: []string{"wiki.example.com --for 30m", "--for 2h", "--end"},
 }, {
 	name: "accept", usage: "[CODE:SUBJECT]", group: everyday, define: (*app).acceptCommand, auditedAs: []string{watch.WatchTool.Name},
-	title: "Snooze a finding until a date",
-	help: "Snoozes a current finding until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted findings.\n\n" +
+	title: "Snooze a problem until a date",
+	help: "Snoozes a current problem until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted problems.\n\n" +
 		"SUBJECT is a guest's name or VMID, a node, storage, disk, mount point, container or site, or tag:TAG. pvelens status -o wide prints CODE:SUBJECT below each problem.\n\n" +
 		"For a service, port, mount or device that has gone, omit --until to make the new state normal.\n\n" +
 		"For sites that are down or can no longer be checked, omit --until to retire them, as in: pvelens accept SITE_DOWN:wiki.example.com SITE_DOWN:git.example.com. A retired site is watched again once it answers.\n\n" +
-		"To silence a finding permanently, add it to ignore in the profile.",
+		"To silence a problem permanently, add it to ignore in the profile.",
 	examples: []string{"", "SMART_WEAR:pve2/nvme0n1 --until 30d --why ordered"},
 }, {
 	name: "overview", group: everyday, firstScreen: place{headingLookUp, 11}, tool: mcpTool("overview"),

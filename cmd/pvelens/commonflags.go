@@ -39,7 +39,7 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		target, p := flags.Lookup(s.targets[i]), *paramOf(c, s.targets[i])
 		a.completeFlag(c, s.name, a.completeParam(p))
 		placeholder := strings.Replace(strings.ToUpper(s.name), "SORT", "ORDER", 1)
-		help := strings.Replace(target.Usage, "Compose project", "only in this stack", 1)
+		help := strings.Replace(target.Usage, "Compose stack", "only in this stack", 1)
 		flags.VarPF(spelling{target, placeholder}, s.name, s.letter, help).Hidden = !s.preferred || target.Hidden
 		target.Hidden = target.Hidden || s.preferred
 	}

@@ -108,7 +108,7 @@ func TestTheFirstScreenHoldsTheAnswer(t *testing.T) {
 	t.Parallel()
 	for command, wanted := range map[string][]string{
 		"status":                {"certificate pveproxy-ssl.pem expires"},
-		"containers":            {"PORTS paperless-webserver", "immich-server CT 104 (immich) healthy release 2283"},
+		"containers":            {"PORTS paperless-webserver", "immich-server CT 104 (immich) healthy v2.2.3 2283"},
 		"ports":                 {"immich-server CT 104 (immich) 2283 https://photos.example.com"},
 		"sites":                 {"CERTIFICATE zigbee.example.com down CT 113 (mosquitto) valid until 2027-01-28 192.168.1.11:8006 up pve1 expires on"},
 		"sites photos":          {"forwards to http://192.168.1.23:2283"},

@@ -70,7 +70,7 @@ func TestDemoHasOnlyItsIntendedProblems(t *testing.T) {
 		"ip 192.168.1.50 --json":             `"verdict":"free"`,
 		"snapshots":                          "before-update",
 		"tasks --since 7d --type qmsnapshot": "102",
-		"backups":                            "18 of 19 up to date, 1 stale",
+		"backups":                            "18 of 19 fresh, 1 stale",
 		"reboot pve2":                        "You may reboot pve2.",
 	} {
 		if _, out, _ := onDemo(t, line); !strings.Contains(out, want) {

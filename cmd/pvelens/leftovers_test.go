@@ -16,7 +16,7 @@ func TestLeftoversAreListedWithTheirStackAndAge(t *testing.T) {
 		"containers --ended >90d": {"1 container:", "271 days ago"},
 		"help cleanup":            {"pvelens volumes", "pvelens images"},
 		"help unused":             {"pvelens volumes", "pvelens images"},
-		"report --markdown":       {"| directory | images | volumes |", "| freshrss | VM 110 (media) | removed | | 8081 | /opt/freshrss |"},
+		"report --markdown":       {"| directory | images | volumes |", "| freshrss | VM 110 (media) | removed | | | 8081 | /opt/freshrss |"},
 	} {
 		_, out, _ := onDemo(t, line)
 		assertContainsAll(t, strings.Join(strings.Fields(out), " "), want...)

@@ -124,7 +124,7 @@ func TestListsSayWhatTheyShowAndOmit(t *testing.T) {
 		{"tasks --since 30d", "aptupdate pve3", "aptupdate -"},
 		{"addresses", "CT 105 (nextcloud)", " +1"},
 		{"containers", "Not searched CT 115 (minecraft), VM 116 (windows11): guest stopped", "guest_stopped"},
-		{"containers zzz", `no name, image, project or service contains "zzz"`, "sonarr"},
+		{"containers zzz", `no name, image, stack or service contains "zzz"`, "sonarr"},
 		{"help tools", "Find a guest, container, image, address…", " +1"},
 	} {
 		_, out, errs := onDemo(t, tt.command)

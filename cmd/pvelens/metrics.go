@@ -116,7 +116,7 @@ func sampleGuest(s sampler, g model.Guest) {
 	sample(s, "pvelens_guest_memory_size_bytes", g.MemoryTotalBytes, "Configured memory of the guest.")
 	sample(s, "pvelens_guest_memory_used_bytes", g.MemoryUsedBytes, "Used memory of the guest.")
 	sample(s, "pvelens_guest_disk_size_bytes", g.DiskTotalBytes, "Size of the guest's root disk.")
-	sample(s, "pvelens_guest_disk_used_bytes", g.DiskUsedBytes, "Used space on a container's root disk.")
+	sample(s, "pvelens_guest_disk_used_bytes", g.DiskUsedBytes, "Used space on an LXC guest's root disk.")
 }
 
 func sampleBackup(s sampler, b model.GuestBackup) {

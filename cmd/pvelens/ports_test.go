@@ -35,6 +35,6 @@ func TestAPortNamesTheRemovedStackThatClaimsIt(t *testing.T) {
 	t.Parallel()
 	for _, line := range []string{"ports 8081", "ports 8081 --guest media", "ports free media 8081"} {
 		_, out, _ := onDemo(t, line)
-		assertContainsAll(t, inOneLine(out), "stack freshrss, which was taken down")
+		assertContainsAll(t, inOneLine(out), "stack freshrss, which was removed")
 	}
 }

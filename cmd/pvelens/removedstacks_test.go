@@ -86,18 +86,18 @@ func TestAStackIsRemovedUntilItsFilesAreGone(t *testing.T) {
 	lab.expect("stacks", exitOK, "1 removed", "shop CT 103 (apps) removed 8080 /opt/shop", "last seen", "shop_data")
 	lab.expect("stacks --state running", exitOK, "No running stacks")
 	lab.expect("stacks --json", exitOK, `"state":"removed"`, `"last_seen_at"`, `"leftover_volumes":["shop_data"`)
-	lab.expect("stacks shop", exitFailed, "shop in CT 103 (apps) was taken down", "/opt/shop/compose.yaml", "shop_data", "registry.example/web:1")
+	lab.expect("stacks shop", exitFailed, "shop in CT 103 (apps) was removed", "/opt/shop/compose.yaml", "shop_data", "registry.example/web:1")
 	for _, line := range []string{"stacks shop --json", "stacks shop -o csv", "stacks --stack shop"} {
 		lab.expect(line, exitFailed, "removed")
 	}
 	for _, line := range []string{"why shop", "show shop", "ip shop", "status shop", "why shop-web-1"} {
-		lab.expect(line, exitFailed, "stack shop", "was taken down", "last seen", "/opt/shop", "shop_data")
+		lab.expect(line, exitFailed, "stack shop", "was removed", "last seen", "/opt/shop", "shop_data")
 	}
 	for _, text := range []string{"shop", ":8080", "shop_data", "example/web"} {
 		lab.expect("find "+text, exitOK, "stack shop", "removed", "/opt/shop")
 	}
-	lab.expect("why buy.example.org", exitFailed, "buy.example.org", "because its stack shop was taken down", "pvelens accept SITE_DOWN")
-	lab.expect("status", exitFailed, "because its stack shop was taken down", "pvelens accept SITE_DOWN")
+	lab.expect("why buy.example.org", exitFailed, "buy.example.org", "because its stack shop was removed", "pvelens accept SITE_DOWN")
+	lab.expect("status", exitFailed, "because its stack shop was removed", "pvelens accept SITE_DOWN")
 
 	lab.lacksFiles.Store(true)
 	lab.expect("stacks", exitOK, "!shop")
@@ -115,7 +115,7 @@ func TestAStackThatRanOnlyBrieflyIsTheCause(t *testing.T) {
 	lab.typed("status")
 	lab.takeDown()
 	for _, line := range []string{"why buy.example.org", "status"} {
-		lab.expect(line, exitFailed, "because its stack shop was taken down")
+		lab.expect(line, exitFailed, "because its stack shop was removed")
 	}
 }
 
@@ -134,10 +134,10 @@ var cloudSite = map[string]string{
 func TestLeftoversShowThatAnUnseenStackRan(t *testing.T) {
 	t.Parallel()
 	lab := newShopLab(t, cloud+"image cloud:30\n", cloudSite)
-	lab.expect("why cloud.example.org", exitFailed, "cloud.example.org", "because its stack cloud was taken down", "/opt/cloud")
-	lab.expect("why 103:8081", exitFailed, "cloud was taken down")
+	lab.expect("why cloud.example.org", exitFailed, "cloud.example.org", "because its stack cloud was removed", "/opt/cloud")
+	lab.expect("why 103:8081", exitFailed, "cloud was removed")
 	lab.expect("why 103:8082", exitFailed, "nothing listens", "!taken down")
-	lab.expect("ip stack/cloud", exitFailed, "stack cloud in CT 103 (apps) was taken down", "!last seen")
+	lab.expect("ip stack/cloud", exitFailed, "stack cloud in CT 103 (apps) was removed", "!last seen")
 	lab.expect("stacks", exitOK, "shop", "cloud CT 103 (apps) removed 8081 /opt/cloud", "cloud_data")
 
 	example := newShopLab(t, cloudExample, cloudSite)
@@ -148,8 +148,8 @@ func TestLeftoversShowThatAnUnseenStackRan(t *testing.T) {
 func TestAProxyAsksForARemovedContainerByName(t *testing.T) {
 	t.Parallel()
 	for upstream, want := range map[string][]string{
-		"cloud-app-1": {"because its stack cloud was taken down", "!changed"},
-		"app":         {"no container is called app, and stack cloud was taken down", "!because"},
+		"cloud-app-1": {"because its stack cloud was removed", "!changed"},
+		"app":         {"no container is called app, and stack cloud was removed", "!because"},
 		"other":       {"!taken down"},
 		"wiki":        {"!taken down"},
 	} {
@@ -182,8 +182,8 @@ func TestALostRouteIsPutDownToItsStack(t *testing.T) {
 	in.typed("status")
 	simulate("10.20.0.103:443 * 404\n* * refused\n", func(out []byte) []byte { return withoutLines(out, "12a435ec8454") })
 	lab := &shopLab{installation: in}
-	lab.expect("why wiki.example.org", exitFailed, "because its stack notes was taken down", "pvelens accept SITE_DOWN")
-	lab.expect("status", exitFailed, "because its stack notes was taken down", "pvelens accept SITE_DOWN")
+	lab.expect("why wiki.example.org", exitFailed, "because its stack notes was removed", "pvelens accept SITE_DOWN")
+	lab.expect("status", exitFailed, "because its stack notes was removed", "pvelens accept SITE_DOWN")
 }
 
 func TestDifferencesAreAColumnAndAFilter(t *testing.T) {
@@ -218,7 +218,7 @@ func TestTheAddressOfARemovedStackIsNotFree(t *testing.T) {
 	const file = "services:\n  dns:\n    image: pihole:6\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
 	entries := map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"}
 	lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n", entries)
-	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103 (apps), which was taken down")
+	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103 (apps), which was removed")
 	newShopLab(t, "", entries).expect("ip 10.20.0.53", exitOK, "reserved", "the file /opt/dns/compose.yaml in CT 103", "!stack dns")
 }
 
@@ -320,9 +320,9 @@ func TestAListOfContainersWithoutStacksOpens(t *testing.T) {
 func TestASiteDoesNotStandInForItsRemovedStack(t *testing.T) {
 	t.Parallel()
 	lab := newShopLab(t, cloud+"image cloud:30\n", cloudSite)
-	lab.expect("status cloud", exitFailed, "stack cloud", "was taken down")
-	lab.expect("show cloud", exitFailed, "stack cloud", "was taken down")
-	lab.expect("why cloud", exitFailed, "because its stack cloud was taken down")
+	lab.expect("status cloud", exitFailed, "stack cloud", "was removed")
+	lab.expect("show cloud", exitFailed, "stack cloud", "was removed")
+	lab.expect("why cloud", exitFailed, "because its stack cloud was removed")
 	lab.expect("show cloud.example.org", exitOK, "cloud.example.org")
 	newShopLab(t, cloudExample, cloudSite).expect("show cloud", exitOK, "cloud.example.org", "!taken down")
 }
@@ -379,7 +379,7 @@ func TestWhyChecksTheFilesOfARememberedStack(t *testing.T) {
 	lab.typed("stacks")
 	lab.typed("status")
 	lab.takeDown()
-	lab.expect("why buy.example.org", exitFailed, "its stack shop was taken down", "its files are in /opt/shop", "shop_data")
+	lab.expect("why buy.example.org", exitFailed, "its stack shop was removed", "its files are in /opt/shop", "shop_data")
 
 	lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {
 		if strings.HasSuffix(id, "-compose-files") {
@@ -387,5 +387,5 @@ func TestWhyChecksTheFilesOfARememberedStack(t *testing.T) {
 		}
 		return composeDown(id, answer)
 	})
-	lab.expect("why buy.example.org", exitFailed, "its stack shop was taken down", "its files were in /opt/shop")
+	lab.expect("why buy.example.org", exitFailed, "its stack shop was removed", "its files were in /opt/shop")
 }

@@ -90,7 +90,7 @@ func (a *app) listStacks(c *cobra.Command, list func(*cobra.Command, []string) e
 	n := namedCommand{app: a, traits: traitsOf(c), c: c, run: list}
 	if !selectsMachine(args[0]) {
 		if !isFilteredOut(empty.result) && !n.given("guest", "host") && n.mayMeanMachine(args[0]) {
-			return session.Errorf(show.NotFound, "no Compose project %s", show.ID(args[0]))
+			return session.Errorf(show.NotFound, "no stack %s", show.ID(args[0]))
 		}
 	} else if chain, err := n.resolve(args[0]); err == nil && isMachine(chain[0].Kind) {
 		if err := n.with(kindFlags[chain[0].Kind], chain[0].Argument, nil); !errors.Is(err, errNotTaken) {

@@ -63,7 +63,7 @@ func checkStoredSeenStacks(t *testing.T, r release) {
 		if !isStored {
 			in.remove(storedSeenStacks)
 		}
-		for line, want := range map[string]string{"stacks": "removed 8080 /opt/shop", "why shop-web-1": "was taken down"} {
+		for line, want := range map[string]string{"stacks": "removed 8080 /opt/shop", "why shop-web-1": "was removed"} {
 			_, out, errs := in.typed(line)
 			if strings.Contains(strings.Join(strings.Fields(out+errs), " "), want) != isStored {
 				t.Errorf("%s, with the file: %t; got %s%s", line, isStored, out, errs)

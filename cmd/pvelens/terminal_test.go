@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"html"
 	"os"
@@ -17,10 +16,11 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
+	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/status"
 )
 
-var update = flag.Bool("update", false, "write what the terminal shows into testdata/terminal")
+var update = harness.Update
 
 // What people see of the demo homelab. Read the files: they are the screens.
 func TestTerminal(t *testing.T) {

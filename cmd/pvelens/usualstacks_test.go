@@ -68,7 +68,7 @@ func TestAnUnknownDifferenceSaysWhy(t *testing.T) {
 		"birch/root/evidence/guest-103-files/opt/shop/compose.yaml": "include:\n  - /var/www/a+b/shop.yaml\n",
 	})
 	for _, line := range []string{"stacks", "stacks shop", "stacks --differs"} {
-		lab.expect(line, exitOK, "Not compared", "a+b/shop.yaml", "does not accept")
+		lab.expect(line, exitOK, "Not compared", "a+b/shop.yaml", "did not reach")
 	}
 	lab.expect("stacks --json", exitOK, `"differs_unknown":{"cause":"outside_search","file":"/var/www/a+b/shop.yaml"`, `!"differs":`)
 	newShopLab(t, "gone /opt/shop/compose.yaml\n", nil).expect("stacks", exitOK, "File missing shop: /opt/shop/compose.yaml")
@@ -79,8 +79,8 @@ func TestAStackIsFoundByItsFolder(t *testing.T) {
 	lab := newShopLab(t, "volume rss_data rss\n", map[string]string{
 		"birch/root/evidence/guest-103-files/opt/miniflux/compose.yaml": "name: rss\nservices:\n  app:\n    image: ${IMAGE}\n",
 	})
-	lab.expect("stacks miniflux", exitFailed, "rss", "taken down")
-	lab.expect("find rss", exitOK, "taken down")
+	lab.expect("stacks miniflux", exitFailed, "rss", "was removed")
+	lab.expect("find rss", exitOK, "was removed")
 }
 
 func TestDoctorNamesADamagedHistory(t *testing.T) {

@@ -21,7 +21,7 @@ func init() {
 			"server that stops responding. On a backup server: connection, fingerprint, " +
 			"login, permissions, owner, namespace, maintenance mode, encryption key, chunk " +
 			"store.\n" +
-			"If a running container's snapshot does not mount, its storage is named and " +
+			"If a running LXC guest's snapshot does not mount, its storage is named and " +
 			"another backup mode is suggested. A crash of the node is also named. Proxmox " +
 			"packages upgraded since the guest's newest backup are a lead.",
 		Remedy: &Remedy{

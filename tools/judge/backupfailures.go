@@ -19,7 +19,7 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 	},
 	parse.BackupFileDenied: {
 		"tar was denied access to a file",
-		"Find the file in the backup task's log, and give it an owner within the container's ID mapping.",
+		"Find the file in the backup task's log, and give it an owner within the guest's ID mapping.",
 	},
 	parse.BackupNoSpace: {
 		"no space left on device",
@@ -71,7 +71,7 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 	},
 	parse.BackupCorrupt: {
 		"a filesystem is corrupt",
-		"Find the file in the task's log. If it is in a container, stop the container, copy its volume and run pct fsck.",
+		"Find the file in the task's log. If it is in an LXC guest, stop the guest, copy its volume and run pct fsck.",
 	},
 	parse.BackupTimestamp: {
 		"the backup server already has a backup with a later time",
@@ -142,8 +142,8 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 		"Reconnect the pool's disks, then run zpool clear or reboot the node.",
 	},
 	parse.BackupSnapshotMount: {
-		"the container's volume or its snapshot could not be mounted",
-		"Check the container's storage, and read the kernel log for the reason.",
+		"the guest's volume or its snapshot could not be mounted",
+		"Check the guest's storage, and read the kernel log for the reason.",
 	},
 	parse.BackupTooManyLinks: {
 		"the backup storage's filesystem allows too few subdirectories",
@@ -151,10 +151,10 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 	},
 	parse.BackupMountLost: {
 		"a FUSE mount has lost the program behind it",
-		"Mount it again. If it is inside the container, back the container up in stop mode.",
+		"Mount it again. If it is inside the guest, back the guest up in stop mode.",
 	},
 	parse.BackupTooManyFiles: {
-		"a directory in the container has more entries than the backup client allows",
+		"a directory in the guest has more entries than the backup client allows",
 		"Clean up or exclude that directory, or raise pbs-entries-max in /etc/vzdump.conf.",
 	},
 	parse.BackupGroupBusy: {
@@ -190,8 +190,8 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 		"Remove or unprotect an old backup, or change the storage's Backup Retention.",
 	},
 	parse.BackupCopyFailed: {
-		"rsync could not copy the container to vzdump's temporary directory",
-		"Set tmpdir in /etc/vzdump.conf to a local directory with room for the container, or use stop mode.",
+		"rsync could not copy the guest to vzdump's temporary directory",
+		"Set tmpdir in /etc/vzdump.conf to a local directory with room for the guest, or use stop mode.",
 	},
 	parse.BackupCopyPartial: {
 		"rsync could not copy some files or their attributes, usually because vzdump's temporary directory does not support ACLs",
@@ -316,7 +316,7 @@ func (k *keeping) explainFailedMount(f *Finding, run model.BackupRun) {
 	}
 	storages := show.Few(show.IDs(model.DiskStorages(*config)))
 	f.remedy(Remedy{
-		Advice: "The container itself runs, so check how its storage (" + storages + ") provides snapshots, and update any third-party plugin. " +
+		Advice: "The guest itself runs, so check how its storage (" + storages + ") provides snapshots, and update any third-party plugin. " +
 			"Until then, set the job's mode to Suspend or Stop, which need no snapshot.",
 	})
 }

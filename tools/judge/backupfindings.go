@@ -20,7 +20,7 @@ func init() {
 		Priority: priorityBackup,
 		Keyed:    true,
 		Why:      "A disk or mount point is missing from the guest's backups, so a restore will not bring its data back.",
-		Detection: "Read from the guest's configuration and its last vzdump log. A container volume without backup=1 is a " +
+		Detection: "Read from the guest's configuration and its last vzdump log. An LXC guest volume without backup=1 is a " +
 			"warning. backup=0, bind mounts and disks added since the last backup are information.",
 		Notes: "On a bind mount, backup=0 changes nothing for vzdump; it only records your " +
 			"decision.",
@@ -385,4 +385,18 @@ func (f *Finding) exclusionRemedy(cause model.ExclusionCause, key, source string
 		return f
 	}
 	return f.remedy(Remedy{Advice: advice})
+}
+
+// weaknessIn takes the findings about a guest, so that no screen warns of more or less than they do.
+func weaknessIn(findings []*Finding) model.BackupWeakness {
+	has := func(code string) bool {
+		return slices.ContainsFunc(findings, func(f *Finding) bool { return f != nil && f.Code == code && f.Severity != Info })
+	}
+	switch {
+	case has("BACKUP_STALE"):
+		return model.BackupOverdue
+	case has("BACKUP_SAME_POOL"):
+		return model.BackupOnSameDisk
+	}
+	return ""
 }

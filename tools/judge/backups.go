@@ -46,6 +46,7 @@ func (j Judge) Backups(v *model.Backups) BackupReport {
 	covered := map[int]bool{}
 	for _, g := range v.Guests {
 		row, found := b.guest(g)
+		row.Weakness = weaknessIn(found)
 		r.Guests, r.Findings = append(r.Guests, row), append(r.Findings, found...)
 		covered[g.VMID] = len(row.Jobs) > 0 || row.OptedOut
 	}
@@ -275,7 +276,7 @@ func (k *keeping) nothing() string {
 	case k.others > 0:
 		return "found " + show.Many(k.others, "backup") + " with its VMID, but of another guest"
 	}
-	return "no backup was found on any storage" + show.If(len(k.not) > 0, " (not read: "+show.Few(k.not)+")") +
+	return "no backup exists" + show.If(len(k.not) > 0, " (not read: "+show.Few(k.not)+")") +
 		show.If(k.vanished(), ", although its last backup run succeeded")
 }
 

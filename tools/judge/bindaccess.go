@@ -28,13 +28,13 @@ func init() {
 			"The advice names the application's IDs on disk, following lxc.idmap and the " +
 			"mount point's idmap option. The options of an lxc.mount.entry are not read, so " +
 			"it is assumed to be writable, and no IDs are named if it appears to be mapped.\n" +
-			"A container is skipped if one of its shares is stalled, and one with only NFS or " +
+			"An LXC guest is skipped if one of its shares is stalled, and one with only NFS or " +
 			"FUSE mounts needs a deep scan. Bind mounts more than four levels deep or inside " +
-			"another mount are not examined, and a container with FUSE mounts of its own may " +
+			"another mount are not examined, and an LXC guest with FUSE mounts of its own may " +
 			"not be.",
 		Remedy: &Remedy{
 			Advice: "On the node, give the application's user or group access to the directory, after checking who else uses " +
-				"it. By default their IDs there are 100000 higher than in the container.",
+				"it. By default their IDs there are 100000 higher than in the guest.",
 		},
 		Priority: priorityGuest,
 		Keyed:    true,
@@ -154,7 +154,7 @@ func (in bindInspection) unwritable(b boundDirectory) *Finding {
 	// Unlike a library manager, a downloader need not write where a media server reads.
 	forMediaServer := len(containerApps(in.t, parse.MediaServer)) > 0 && len(containerApps(in.t, parse.LibraryManager)) == 0
 	if len(in.writers) == 0 || forMediaServer || in.hasDataVolume() || slices.ContainsFunc(in.bound, in.mayWrite) {
-		f.asInformation("That is fine if the container only reads it, or has access through a subdirectory or ACL.")
+		f.asInformation("That is fine if the guest only reads it, or has access through a subdirectory or ACL.")
 	}
 	return f
 }
@@ -183,20 +183,20 @@ func (in bindInspection) accessAdvice(b boundDirectory, users []parse.AppProcess
 	var ids string // how to find the application's IDs on disk, where the default does not apply
 	switch {
 	case b.idMap == "passthrough":
-		ids = "the same as in the container"
+		ids = "the same as in the guest"
 	case b.idMap != "":
 		ids = "those that the mount point's idmap option gives them"
 	case mayBeMapped:
-		ids = "those of the container's ID map, or of any idmap option in its lxc.mount.entry"
+		ids = "those of the guest's ID map, or of any idmap option in its lxc.mount.entry"
 	case len(in.t.Guest.Config.Current.IDMaps) > 0:
-		ids = "those that the container's lxc.idmap lines give them"
+		ids = "those that the guest's lxc.idmap lines give them"
 	}
 	where := "On the node"
 	if b.mount.Address != "" {
 		where = "On the file server"
 	}
 	remount := func(options string) string {
-		return "Mount " + show.ID(b.mount.Target) + " on the node with " + options + ", then restart the container."
+		return "Mount " + show.ID(b.mount.Target) + " on the node with " + options + ", then restart the guest."
 	}
 	grant := func(who string) string {
 		return where + ", give " + who + " access to the directory behind " + show.ID(b.source) + ", with chown or an ACL. Check first who else uses it."

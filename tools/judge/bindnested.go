@@ -19,12 +19,12 @@ func init() {
 		Code:     "CT_BIND_MOUNT_EMPTY",
 		Severity: Warning,
 		Path:     impact.Path{At: impact.Mounts, Effect: impact.Breaks},
-		Why: "A bind mount does not include the datasets, disks and shares that are mounted below its source. The container " +
+		Why: "A bind mount does not include the datasets, disks and shares that are mounted below its source. The guest " +
 			"sees empty directories, and what it writes there is hidden on the node.",
-		Detection: "The source of a bind mount holds nothing but other mounts, and the container's mount table has none of them.",
+		Detection: "The source of a bind mount holds nothing but other mounts, and the guest's mount table has none of them.",
 		Remedy: &Remedy{
-			Advice: "Add a bind mount for each of these filesystems and restart the container. First move away any files that " +
-				"the container has written to their directories.",
+			Advice: "Add a bind mount for each of these filesystems and restart the guest. First move away any files that " +
+				"the guest has written to their directories.",
 		},
 		Priority: priorityGuest,
 		Keyed:    true,

@@ -23,10 +23,10 @@ func init() {
 		Group:     groupContainerDown,
 		Keyed:     true,
 		Why:       "A service container is paused or stopped.",
-		Detection: "The container is paused, or exited cleanly and belongs to no Compose project. It is informational after a " +
+		Detection: "The container is paused, or exited cleanly and belongs to no stack. It is informational after a " +
 			"week, or if its restart policy shows that it was stopped manually. A pod counts if it has run nothing for 15 minutes and has not finished.",
 		Notes: "A container in a state that is not recognised, such as Podman's unknown, is reported too, and so is " +
-			"a service outside a Compose project that is still stopping or being removed.",
+			"a service outside a stack that is still stopping or being removed.",
 		Remedy: &Remedy{
 			Advice:   "If it should be running, check its log. Without a restart policy it does not start after a reboot.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -44,12 +44,12 @@ func init() {
 		Why:       "A container exited with an error or could not be started.",
 		Detection: "The runtime reports a start error or a non-zero exit code. It is informational if the container was stopped " +
 			"manually, or is a one-off that exited over a week ago or ended by itself within a minute (an hour if its name is generated). " +
-			"A one-off has no Compose project, restart policy, health check or published port.",
+			"A one-off has no stack, restart policy, health check or published port.",
 		Notes: "A container counts as stopped manually if its restart policy is always or " +
 			"unless-stopped, and it exited on a stop signal, or with status 1 or 2 and no " +
 			"earlier restart. It is still a warning if it did not come back after a reboot, " +
 			"or a running service depends on it.\n" +
-			"In a project that another manager has labelled, such as Nextcloud All-in-One, a container " +
+			"In a stack that another manager has labelled, such as Nextcloud All-in-One, a container " +
 			"without the restart policy of the others is a job, and is reported only if it fails.\n" +
 			"A start error can show a missing device, network or bind mount source, a volume " +
 			"that does not mount, or a port in use. In an LXC container without nesting, that " +

@@ -152,7 +152,7 @@ func listInContainer(t *Target, source *Source[parse.FileListing]) (parse.FileLi
 	files, err := source.Try(t, args...)
 	// The kernel denies even the node's root the mode of a FUSE mount that a container has made.
 	if err != nil && parse.IsOn(t.Guest.Config.Current.Features, "fuse") {
-		t.NotInspected("the node cannot list the files of a container with FUSE mounts")
+		t.NotInspected("the node cannot list the files of an LXC guest with FUSE mounts")
 		return nil, false
 	}
 	t.Miss(err)
@@ -167,7 +167,7 @@ func containerArguments(t *Target) ([]string, bool) {
 	}
 	pid := pids.Init[t.Guest.Row.VMID]
 	if pid == "" {
-		t.Miss(errors.New("the container's init process is not visible from the node"))
+		t.Miss(errors.New("the guest's init process is not visible from the node"))
 		return nil, false
 	}
 	return []string{pid, strconv.Itoa(t.Guest.Row.VMID)}, true

@@ -22,13 +22,13 @@ var (
 )
 
 func init() {
-	registerCheck(Check{ID: "container-devices", Title: "Access to devices in containers", Scope: ScopeGuest, Running: true}, checkContainerDevices, Rule{
+	registerCheck(Check{ID: "container-devices", Title: "Access to devices in LXC guests", Scope: ScopeGuest, Running: true}, checkContainerDevices, Rule{
 		Code:     "CT_DEVICE_UNUSABLE",
 		Severity: Warning,
 		Path:     impact.Path{At: impact.Guest, Effect: impact.MayBreak},
-		Why:      "The node has the device, but the container cannot use it. Applications fail, or silently fall back to the CPU.",
-		Detection: "The device as the container sees it is absent or an empty file, is out of date, has no cgroup rule, or " +
-			"has permissions that exclude the container or its media server. Or the NVIDIA libraries differ from the node's " +
+		Why:      "The node has the device, but the guest cannot use it. Applications fail, or silently fall back to the CPU.",
+		Detection: "The device as the guest sees it is absent or an empty file, is out of date, has no cgroup rule, or " +
+			"has permissions that exclude the guest or its media server. Or the NVIDIA libraries differ from the node's " +
 			"driver. Of several GPUs, one is enough. It is informational for serial ports that a setup script added just in case, " +
 			"and for /dev/kfd unless a known inference server runs.",
 		Notes: "It covers GPUs, Coral and Hailo accelerators, serial ports, USB, video and " +
@@ -41,10 +41,10 @@ func init() {
 			"an ACL is assumed to grant access.\n" +
 			"A GPU's group is compared with those of a running Jellyfin, Plex, Emby, Tdarr, " +
 			"Ollama or Frigate. Only the last two need /dev/kfd. NVIDIA's version is that of " +
-			"libnvidia-ml. A container with FUSE mounts of its own may not be examined.",
+			"libnvidia-ml. An LXC guest with FUSE mounts of its own may not be examined.",
 		Remedy: &Remedy{
 			Advice: "Replace the lxc.mount.entry line with a device under {vmid} → Resources → Add → Device Passthrough, with " +
-				"the GID of the application's group in the container. Then restart the container.",
+				"the GID of the application's group in the guest. Then restart the guest.",
 		},
 		Priority: priorityGuest,
 		Keyed:    true,
@@ -200,7 +200,7 @@ func (in deviceInspection) finding(device, summary string) *Finding {
 }
 
 func (in deviceInspection) needsRestart(d containerDevice, state string) *Finding {
-	advice := "Restart the container to pick up the device."
+	advice := "Restart the guest to pick up the device."
 	if strings.HasPrefix(d.device, "/dev/nvidia") {
 		advice += " " + createNVIDIADevices
 	}
@@ -220,12 +220,12 @@ func (in deviceInspection) fault(d containerDevice) *Finding {
 	case file.Kind == "":
 		return in.danglingLink(d)
 	case removed, file.IsDevice() && file.Number != source.Number:
-		return in.needsRestart(d, "is stale: the device was reconnected after the container started")
+		return in.needsRestart(d, "is stale: the device was reconnected after the guest started")
 	case (file.Kind == parse.Directory) != (source.Kind == parse.Directory):
 		return in.finding(d.target, show.ID(d.target)+" is not mounted: its lxc.mount.entry has the wrong create= type").
-			remedy(Remedy{Advice: "Use create=file for a device and create=dir for a directory, then restart the container."})
+			remedy(Remedy{Advice: "Use create=file for a device and create=dir for a directory, then restart the guest."})
 	case !file.IsDevice():
-		return in.needsRestart(d, "is an empty placeholder: the device did not exist yet when the container started")
+		return in.needsRestart(d, "is an empty placeholder: the device did not exist yet when the guest started")
 	case d.key == rawMountKey && !in.cgroupAllows(file):
 		return in.deniedByCgroup(d, file)
 	}
@@ -234,11 +234,11 @@ func (in deviceInspection) fault(d containerDevice) *Finding {
 }
 
 func (in deviceInspection) absent(d containerDevice) *Finding {
-	advice := "Restart the container to apply its configuration."
+	advice := "Restart the guest to apply its configuration."
 	if d.key == rawMountKey {
-		advice = "Check that its lxc.mount.entry has create=file for a device or create=dir for a directory, then restart the container."
+		advice = "Check that its lxc.mount.entry has create=file for a device or create=dir for a directory, then restart the guest."
 	}
-	return in.finding(d.target, show.ID(d.target)+" is configured and exists on the node, but not in the container").
+	return in.finding(d.target, show.ID(d.target)+" is configured and exists on the node, but not in the guest").
 		remedy(Remedy{Advice: advice, Commands: []Command{guestTool("reboot")}}).
 		unlessLocked(in.t.Guest.GuestLook)
 }
@@ -311,16 +311,16 @@ func (in deviceInspection) deniedByMode(d containerDevice, file parse.FileStatus
 	f := in.finding(d.target, in.ids.denial(users, "open "+show.ID(d.target), file))
 	switch {
 	case model.Below(d.device, "/dev/bus/usb"):
-		return f.remedy(Remedy{Advice: "Add a udev rule on the node that gives the USB device a group that the container maps, then reconnect it. " +
+		return f.remedy(Remedy{Advice: "Add a udev rule on the node that gives the USB device a group that the guest maps, then reconnect it. " +
 			"A Coral accelerator needs one for each of its two IDs."})
 	case d.key == rawMountKey || len(users) == 0:
 		return f
 	}
 	gid, _ := in.ids.groups.inside(users[0].Groups[0])
-	advice := "Give the device to the application's group and restart the container."
+	advice := "Give the device to the application's group and restart the guest."
 	changes := []parse.Option{{Key: "gid", Value: strconv.FormatInt(gid, 10)}}
 	if mode := file.Mode | access<<3; mode != file.Mode {
-		advice = "Give the device to the application's group, let that group use it, and restart the container."
+		advice = "Give the device to the application's group, let that group use it, and restart the guest."
 		changes = append(changes, parse.Option{Key: "mode", Value: fmt.Sprintf("%04o", uint32(mode))})
 	}
 	return f.remedy(Remedy{
@@ -346,5 +346,5 @@ func (in deviceInspection) nvidiaMismatch() *Finding {
 		return nil
 	}
 	return in.finding("nvidia", "its NVIDIA libraries are version "+show.Few(show.IDs(versions))+", but the node's driver is "+show.ID(driver)).
-		remedy(Remedy{Advice: "Install the node's driver version in the container, without the kernel module. If the node's driver was just upgraded, reboot the node instead."})
+		remedy(Remedy{Advice: "Install the node's driver version in the guest, without the kernel module. If the node's driver was just upgraded, reboot the node instead."})
 }

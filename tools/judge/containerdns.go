@@ -16,18 +16,18 @@ func init() {
 		Path:      impact.Path{At: impact.Network, Effect: impact.MayBreak},
 		Priority:  priorityGuest,
 		Transient: true,
-		Why:       "The container cannot resolve names. Without a DNS server of its own, it copies the node's at every start.",
-		Detection: "The container has no DNS server, or each one is a loopback address without a listener, belongs to " +
+		Why:       "The guest cannot resolve names. Without a DNS server of its own, it copies the node's at every start.",
+		Detection: "The guest has no DNS server, or each one is a loopback address without a listener, belongs to " +
 			"a VPN on the node, or did not answer the last ARP request. Information only if systemd-resolved " +
 			"uses other servers than the configured ones.",
-		Notes: "A container without its own DNS setting copies the node's /etc/resolv.conf at " +
+		Notes: "An LXC guest without its own DNS setting copies the node's /etc/resolv.conf at " +
 			"every start. That fails if the node uses a loopback address, or the DNS server " +
-			"of Tailscale or NetBird. Containers that lost the same server are one item.\n" +
-			"The container's own resolv.conf is read in a deep scan, when the servers that " +
+			"of Tailscale or NetBird. LXC guests that lost the same server are one item.\n" +
+			"The guest's own resolv.conf is read in a deep scan, when the servers that " +
 			"Proxmox VE would assign now are unusable, and when it runs systemd-resolved " +
 			"without DHCP.",
 		Remedy: &Remedy{
-			Advice: "Set a working DNS server under {vmid} → DNS, then restart the container.",
+			Advice: "Set a working DNS server under {vmid} → DNS, then restart the guest.",
 		},
 	})
 }
@@ -81,7 +81,7 @@ func ContainerDNS(t *Target, own parse.NetworkNamespace, resolvers parse.Resolve
 		(isSymlink || slices.Equal(servers, []netip.Addr{resolvedStub}))
 	if usesResolved {
 		return resolvedFault(t, own, resolvers).remedy(Remedy{
-			Advice:   "Set DNS= in the container's /etc/systemd/resolved.conf, then restart the service.",
+			Advice:   "Set DNS= in the guest's /etc/systemd/resolved.conf, then restart the service.",
 			Commands: []Command{inGuest("systemctl", "restart", "systemd-resolved")},
 		})
 	}
@@ -142,11 +142,11 @@ func whyUnusable(t *Target, own parse.NetworkNamespace, server netip.Addr) strin
 	listens := func(local netip.Addr) bool { return local == server || local.IsUnspecified() }
 	switch {
 	case server.IsLoopback() && !slices.ContainsFunc(own.DNSListeners, listens):
-		return "is the container itself, where nothing listens on port 53"
+		return "is the guest itself, where nothing listens on port 53"
 	case own.Unanswered(server) && !answersNode(t, server) && !runsAt(t.Guests, server):
 		return "does not answer"
 	case !inOverlay(own) && onlyNodeReaches(t, own, server):
-		return "belongs to a VPN that the container is not part of"
+		return "belongs to a VPN that the guest is not part of"
 	}
 	return ""
 }

@@ -35,11 +35,11 @@ func init() {
 		Severity: Warning,
 		Priority: priorityStack,
 		Why:      "When two directories share a project name, Compose commands in one can replace the other's containers.",
-		Detection: "Containers of one project have different working directory labels, and no dependency joins those groups. " +
+		Detection: "Containers of one stack have different working directory labels, and no dependency joins those groups. " +
 			"After a stack is moved, its unchanged containers keep the old label.",
 		Remedy: &Remedy{
 			Advice: "If the stack was only moved, keep its name and recreate its containers from the new directory. " +
-				"Otherwise give one project a different name in its Compose file. Named volumes are prefixed with the project name, " +
+				"Otherwise give one stack a different name in its Compose file. Named volumes are prefixed with the project name, " +
 				"so pin their current names first.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
 			replaces: true,
@@ -53,7 +53,7 @@ func init() {
 		Priority:  priorityStack,
 		Group:     groupContainerDown,
 		Keyed:     true,
-		Why:       "A service of a Compose project is not running.",
+		Why:       "A service of a stack is not running.",
 		Detection: "None of the service's containers is running, and it is not a completed job. It is informational if the " +
 			"service was stopped manually and no running service depends on it, or if it has no container and may be " +
 			"optional.",
@@ -70,7 +70,7 @@ func init() {
 		Detection: "Docker runs in an LXC container that lacks nesting. It is informational while Docker containers are running " +
 			"there.",
 		Remedy: &Remedy{
-			Advice: "Enable nesting under {vmid} → Options → Features, then restart the container.",
+			Advice: "Enable nesting under {vmid} → Options → Features, then restart the guest.",
 		},
 	}, Rule{
 		Code:      "DOCKER_IMAGE_OLD",
@@ -325,7 +325,7 @@ func (j Judge) stack(subject, runtime string, s model.ComposeStack, all []model.
 			f := j.Find("COMPOSE_SERVICE_MISSING", Info, subject, serviceOf(s, service)+" has no container").
 				keyed(service.Service).
 				detail("Another service depends on it, but it may be optional, a provider or scaled to 0.").
-				remedy(Remedy{Advice: "If the service is required, create it from the project's Compose file.", replaces: true}) // up can recreate the others
+				remedy(Remedy{Advice: "If the service is required, create it from the stack's Compose file.", replaces: true}) // up can recreate the others
 			about(f, all...)
 		case model.StackDown, model.StackPartial:
 			about(j.stoppedService(subject, runtime, s, service).keyed(service.Service), service.Containers...)
@@ -367,7 +367,7 @@ func (j Judge) stoppedService(subject, runtime string, s model.ComposeStack, ser
 	if hook := hookOf(s, service.Service); hook != nil {
 		return j.serviceBehindHook(subject, name, *hook, evidence)
 	}
-	predicate := "is not running"
+	predicate := service.Condition().Predicate()
 	switch {
 	case service.WaitsFor != "":
 		severity = Info

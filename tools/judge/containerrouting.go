@@ -20,12 +20,12 @@ func init() {
 		During:    impact.Teardown,
 		Priority:  priorityGuest,
 		Keyed:     true,
-		Why:       "The container cannot be reached at the address in its configuration.",
-		Detection: "Compares a static IPv4 address with those in the container's network namespace. Information only " +
-			"if the container has another address and Proxmox VE does not manage its network.",
-		Notes: "Unmanaged and NixOS containers count as managing their own network.",
+		Why:       "The guest cannot be reached at the address in its configuration.",
+		Detection: "Compares a static IPv4 address with those in the guest's network namespace. Information only " +
+			"if the guest has another address and Proxmox VE does not manage its network.",
+		Notes: "Unmanaged and NixOS LXC guests count as managing their own network.",
 		Remedy: &Remedy{
-			Advice:   "Look in the container for a failed network service, or a DHCP client or network manager that overrides the address.",
+			Advice:   "Look in the guest for a failed network service, or a DHCP client or network manager that overrides the address.",
 			Commands: []Command{inGuest("ip", "address")},
 		},
 	}, Rule{
@@ -34,12 +34,12 @@ func init() {
 		Path:     impact.Path{At: impact.Network, Effect: impact.MayBreak},
 		During:   impact.Teardown,
 		Priority: priorityGuest,
-		Why:      "The container reaches only its own subnet, so updates and clients in other networks fail.",
-		Detection: "The container has an IPv4 address, but no routing table has a default route. Information only if " +
+		Why:      "The guest reaches only its own subnet, so updates and clients in other networks fail.",
+		Detection: "The guest has an IPv4 address, but no routing table has a default route. Information only if " +
 			"other routes use its gateway, or if none is configured and it is not on the network of the node's gateway.",
 		Notes: "The cause is no gateway, a /32 mask, or a gateway that was not applied.",
 		Remedy: &Remedy{
-			Advice:   "Check the prefix length and the gateway under {vmid} → Network, then restart the container.",
+			Advice:   "Check the prefix length and the gateway under {vmid} → Network, then restart the guest.",
 			Commands: []Command{inGuest("ip", "route")},
 		},
 	}, Rule{
@@ -48,8 +48,8 @@ func init() {
 		Path:      impact.Path{At: impact.Network, Effect: impact.MayBreak},
 		Priority:  priorityGuest,
 		Transient: true,
-		Why:       "The container reaches nothing beyond its own subnet.",
-		Detection: "The gateway did not answer the container's last ARP request, or is the container itself. " +
+		Why:       "The guest reaches nothing beyond its own subnet.",
+		Detection: "The gateway did not answer the guest's last ARP request, or is the guest itself. " +
 			"Information only if it answers others or is a running guest on the same bridge and VLAN, because the " +
 			"request may be old.",
 		Remedy: &Remedy{
@@ -102,7 +102,7 @@ func unappliedAddress(t *Target, nic parse.GuestNIC, own parse.NetworkNamespace)
 			severity = Info
 		}
 	}
-	summary := fmt.Sprintf("%s is configured with %s, but the container has %s", nic.Key, want, actual)
+	summary := fmt.Sprintf("%s is configured with %s, but the guest has %s", nic.Key, want, actual)
 	return t.Judge.Find("NET_ADDRESS_NOT_APPLIED", severity, t.Subject, summary)
 }
 
@@ -179,7 +179,7 @@ func unreachableGateway(t *Target, route parse.MainRoute, namespaces map[int]par
 		return nil
 	}
 	if slices.Contains(own.Addresses, route.Gateway) {
-		summary := fmt.Sprintf("gateway %s is the container's own address", route.Gateway)
+		summary := fmt.Sprintf("gateway %s is the guest's own address", route.Gateway)
 		return t.Judge.Find("NET_GATEWAY_UNREACHABLE", "", t.Subject, summary)
 	}
 	if !own.Unanswered(route.Gateway) {

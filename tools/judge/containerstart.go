@@ -22,11 +22,11 @@ func init() {
 		Code:     "CT_START_BLOCKED",
 		Severity: Warning,
 		Path:     impact.Path{At: impact.Guest, Effect: impact.Breaks},
-		Why:      "The container cannot start, and LXC logs the reason only in a debug start.",
+		Why:      "The guest cannot start, and LXC logs the reason only in a debug start.",
 		Detection: "The last start failed in the pre-start hook, and the hook's exit status agrees with other evidence: a full " +
 			"root volume, a bind mount, or a pve-container version that rejects current releases of the distribution. " +
 			"Otherwise a custom hook of the failed phase is named or, if the log has no reason, the custom lxc.* lines.",
-		Notes: "The result is a probable cause. A stopped container's files are not read, so its " +
+		Notes: "The result is a probable cause. A stopped LXC guest's files are not read, so its " +
 			"OS release is inferred. On Proxmox VE 6.2 and earlier, lxc.cgroup2 lines are " +
 			"named.\n" +
 			"A ZFS subvolume is measured directly. Another root volume counts as full from " +
@@ -35,7 +35,7 @@ func init() {
 			"untrimmed, and the allocation is only a lead. Either is an estimate, so the next " +
 			"step is pct df.",
 		Remedy: &Remedy{
-			Advice:   "Start the container with debug output to see which step fails.",
+			Advice:   "Start the guest with debug output to see which step fails.",
 			Commands: []Command{guestTool("start", "--debug")},
 		},
 		Priority: priorityGuest,
@@ -75,7 +75,7 @@ func startSeverity(t *Target) Severity {
 // volume may be full.
 func CheckContainerStart(t *Target, readLVM func() parse.LVM) []*Finding {
 	if t.Guest.Row.Type != "lxc" || t.Guest.Row.Status != model.Stopped {
-		t.NotApplicable("the guest is not a stopped container")
+		t.NotApplicable("the guest is not a stopped LXC guest")
 		return nil
 	}
 	start := lastStart(t)
@@ -132,7 +132,7 @@ func fullRootVolume(t *Target) *Finding {
 		if path.Base(fs.Source) == name && atQuota {
 			return startBlocked(t, "cannot start: its root volume is full ("+show.Size(fs.Used)+")").ofSubject("").
 				remedy(Remedy{
-					Advice:   "Enlarge the volume and start the container.",
+					Advice:   "Enlarge the volume and start the guest.",
 					Commands: []Command{guestTool("resize", "rootfs", "+2G"), guestTool("start")},
 				}).
 				unlessLocked(t.Guest.GuestLook)
@@ -162,7 +162,7 @@ func outdatedToolkit(t *Target) *Finding {
 		affected := parse.CompareReleases(version, r.since) >= 0 && parse.CompareReleases(version, r.fixed) < 0
 		if affected && r.osType == t.Guest.Config.Current.OSType {
 			return probablyBlocked(t, "pve-container "+show.ID(version)+" rejects "+r.release+" and later").
-				remedy(Remedy{Advice: "Update the node, so that it has pve-container " + r.fixed + " or later, then start the container."})
+				remedy(Remedy{Advice: "Update the node, so that it has pve-container " + r.fixed + " or later, then start the guest."})
 		}
 	}
 	return nil
@@ -177,7 +177,7 @@ func unavailableBindSource(t *Target) *Finding {
 	f := startBlocked(t, summary).givingReason()
 	f.mayFollowFromBindSources(*t.Guest)
 	return f.remedy(Remedy{
-		Advice:   "Check that the directory exists and that its disk or share is mounted, then start the container.",
+		Advice:   "Check that the directory exists and that its disk or share is mounted, then start the guest.",
 		Commands: []Command{onNode(slices.Concat([]string{"ls", "-ld"}, sources)...)},
 	})
 }

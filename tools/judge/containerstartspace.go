@@ -51,7 +51,7 @@ func probablyFull(t *Target, figure string) *Finding {
 	return probablyBlocked(t, "its root volume is full ("+figure+")").
 		remedy(Remedy{
 			Advice: "Check the volume's usage first, because it cannot be shrunk again. " +
-				"If it is full, enlarge it with " + resize + " and start the container.",
+				"If it is full, enlarge it with " + resize + " and start the guest.",
 			Commands: []Command{guestTool("df")},
 		}).
 		unlessLocked(t.Guest.GuestLook)

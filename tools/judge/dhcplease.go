@@ -20,8 +20,8 @@ func init() {
 		During:    impact.Teardown,
 		Priority:  priorityGuest,
 		Keyed:     true,
-		Why:       "A running container is configured for DHCP but has no IPv4 address, so its services are unreachable.",
-		Detection: "Reads the container's routing table from the host. Disconnected devices and the first minute after a start are exempt.",
+		Why:       "A running LXC guest is configured for DHCP but has no IPv4 address, so its services are unreachable.",
+		Detection: "Reads the guest's routing table from the host. Disconnected devices and the first minute after a start are exempt.",
 		Notes: "It is listed under the VLAN or firewall setting that blocks DHCP. The switch is " +
 			"invisible, so a VLAN that it does not carry appears as a missing lease or a " +
 			"silent gateway.",
@@ -123,13 +123,13 @@ func (j Judge) noLease(g model.Guest, config *parse.GuestConfig, nic parse.Guest
 	if nic.HostManaged || !slices.Contains(config.Current.SetKeys, "entrypoint") {
 		return f
 	}
-	f.detail("A container with its own entrypoint usually runs no DHCP client, and the device is not host-managed.")
+	f.detail("An LXC guest with its own entrypoint usually runs no DHCP client, and the device is not host-managed.")
 	remedy := Remedy{
-		Advice:   "Let the node request the lease: set host-managed=1 on the device, then restart the container.",
+		Advice:   "Let the node request the lease: set host-managed=1 on the device, then restart the guest.",
 		Commands: []Command{setOptions(config, nic.Key, parse.Option{Key: "host-managed", Value: "1"}), guestTool("reboot")},
 	}
 	if nic.IPv6Mode == "auto" {
-		remedy.Advice += " First change IPv6 from SLAAC to DHCP or a static address, or the container will not start."
+		remedy.Advice += " First change IPv6 from SLAAC to DHCP or a static address, or the guest will not start."
 		remedy.Commands = nil
 	}
 	return f.remedy(remedy).changes(model.GuestLook{Row: g, Config: config}, nic.Key)

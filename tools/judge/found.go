@@ -40,7 +40,7 @@ func (f Found) Below(tables ...show.Table) []show.Table {
 		return tables
 	}
 	blankRepeats(tables, f.Findings)
-	table := show.TableOf("Findings", f.Findings, "subject() severity code what=message limit=threshold accepted", Finding.subjectLabel)
+	table := show.TableOf("Problems", f.Findings, "subject() severity code what=message limit=threshold accepted", Finding.subjectLabel)
 	table = table.WithFixes(show.Each(f.Findings, func(f Finding) show.Fix { return tableFix(f.Remedy, f.Fix) }))
 	return append(tables, table.Alike("subject").Noted(show.More(f.MoreFindings, "findings")))
 }

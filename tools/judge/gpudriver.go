@@ -57,7 +57,7 @@ func withGPUDriver(t *Target, f *Finding, device string, present []string) *Find
 		switch {
 		case gpu.Reserved():
 			return f.detail(name + " is bound to vfio-pci" + passedTo(t, gpu) + ".").remedy(Remedy{
-				Advice: "A GPU serves either one VM or the node's containers. Take it out of the VM and of the vfio-pci " +
+				Advice: "A GPU serves either one VM or the node's LXC guests. Take it out of the VM and of the vfio-pci " +
 					"options in /etc/modprobe.d, update the initramfs and reboot the node.",
 			})
 		case nvidia && gpu.Nouveau():

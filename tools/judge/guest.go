@@ -252,7 +252,7 @@ func staleLockRemedy(l model.GuestLook) Remedy {
 	case "fstrim":
 		r.Precondition = "Make sure no fstrim process is running on the node; it does not appear as a task."
 	case "mounted":
-		r.Advice = "Unmount the container's volumes from the node."
+		r.Advice = "Unmount the guest's volumes from the node."
 		r.Precondition = "Make sure they are no longer in use."
 		r.Commands = []Command{guestTool("unmount")}
 	}

@@ -21,7 +21,7 @@ func init() {
 		Why: "Proxmox shows the guest as running, but its operating system has not started. This is common after a disk was " +
 			"imported or moved to another bus.",
 		Detection: "After five minutes a VM has loaded almost nothing from disk or network, or has loaded a kernel and then " +
-			"neither written to disk nor sent a packet. For a container, Proxmox warned that its systemd is too old.",
+			"neither written to disk nor sent a packet. For an LXC guest, Proxmox warned that its systemd is too old.",
 		Notes: "It also reports a VM with no disk attached or in the boot order, which is the " +
 			"only test for a VM with a PCI device. pvelens cannot see a VM's console. A VM whose agent answers is not reported.\n" +
 			"Under 8 MiB read points to the firmware type, Secure Boot or the LSI controller. " +

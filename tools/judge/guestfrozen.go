@@ -19,7 +19,7 @@ func init() {
 		Path:      impact.Path{At: impact.Guest, Effect: impact.Symptom},
 		Predicate: "is frozen",
 		Why:       "Proxmox shows the guest as running, but it is not doing any work.",
-		Detection: "A container or a VM's filesystems are frozen and no task explains it. Or a VM has neither sent network traffic nor written " +
+		Detection: "An LXC guest or a VM's filesystems are frozen and no task explains it. Or a VM has neither sent network traffic nor written " +
 			"to disk for an hour, while it keeps a core busy or its guest agent is not responding. Or its agent has stopped responding, " +
 			"and its steady disk writes stopped an hour ago.",
 		Notes: "Leads for a VM are a new kernel, out-of-tree modules and a Jasper Lake CPU.",
@@ -40,7 +40,7 @@ func (j Judge) FrozenContainer(l model.GuestLook) *Finding {
 	thaw := "echo 0 > /sys/fs/cgroup/lxc/" + strconv.Itoa(l.Row.VMID) + "/cgroup.freeze"
 	return j.Find("GUEST_FROZEN", "", subject, "frozen, although Proxmox shows it as running", fact("cgroup", "frozen")).ofSubject("is").
 		remedy(Remedy{
-			Advice:       "Thaw the container.",
+			Advice:       "Thaw the guest.",
 			Precondition: notBeingCopied,
 			Commands:     []Command{onNode("sh", "-c", thaw)},
 		}).
@@ -52,7 +52,7 @@ func (j Judge) FrozenByBackup(l model.GuestLook, snapshot model.Snapshot) *Findi
 	age := show.Long(model.ValueOr(snapshot.AgeS, 0))
 	return j.FrozenContainer(l).
 		detail("A backup began its snapshot " + age + " ago and has not thawed it. Stop that task first.").
-		advise("Thaw the container. If it recurs, back it up in stop mode.").
+		advise("Thaw the guest. If it recurs, back it up in stop mode.").
 		explains(stuckBackupCause(nodeSubjectOf(l.Row)))
 }
 

@@ -23,8 +23,8 @@ func init() {
 			"recently within three hours, and not after snapshot rollbacks. Or HA had to start it six times in an hour. " +
 			"Or any guest is still being restarted every few minutes: four times at a steady interval of up to five " +
 			"minutes, or ten times in an hour.",
-		Notes: "Crashes or a watchdog are the usual cause. A container that reboots itself " +
-			"leaves no task, so the node's journal is read for containers that started in the " +
+		Notes: "Crashes or a watchdog are the usual cause. An LXC guest that reboots itself " +
+			"leaves no task, so the node's journal is read for LXC guests that started in the " +
 			"last ten minutes. A VM that reboots from inside leaves no trace and is not seen.",
 		Remedy: &Remedy{
 			Advice:   "If each start follows a stop task, look for a watchdog script or cron job. Otherwise read the guest's log from before a start.",
@@ -127,7 +127,7 @@ func restartedRapidly(t *Target) *Finding {
 	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, describeLoop("rebooted", starts, interval), fact("last_at", show.At(starts[len(starts)-1]))).ofSubject("").
 		detail("The task log does not account for that, so it probably reboots itself.").
 		remedy(Remedy{
-			Advice:   "Look in the container for a cron job, timer or watchdog that reboots it. Its log from before the last reboot may name it.",
+			Advice:   "Look in the guest for a cron job, timer or watchdog that reboots it. Its log from before the last reboot may name it.",
 			Commands: []Command{inGuest("journalctl", "--no-pager", "-b", "-1", "-n", "100")},
 		})
 }

@@ -17,12 +17,12 @@ func init() {
 	registerRules(Rule{
 		Code:     "CT_APPARMOR_OFF",
 		Severity: Warning,
-		Why:      "Without AppArmor, it is easier for a compromised process to escape from the container.",
+		Why:      "Without AppArmor, it is easier for a compromised process to escape from the guest.",
 		Detection: "The configuration sets lxc.apparmor.profile to unconfined. This is a warning for a privileged container " +
 			"and information for an unprivileged one.",
 		Remedy: &Remedy{
-			Advice: "Enable the features the container needs under {vmid} → Options → Features, remove the " +
-				"lxc.apparmor.profile line from /etc/pve/lxc/{vmid}.conf on {node}, and restart the container.",
+			Advice: "Enable the features the guest needs under {vmid} → Options → Features, remove the " +
+				"lxc.apparmor.profile line from /etc/pve/lxc/{vmid}.conf on {node}, and restart the guest.",
 		},
 	}, Rule{
 		Code:      "CT_PRIVILEGED",
@@ -315,7 +315,7 @@ func (j Judge) confinement(subject string, s parse.GuestSettings) *Finding {
 	case parse.IsOn(s.Features, "nesting"):
 		return j.Find("CT_PRIVILEGED_NESTING", "", subject, "privileged, with nesting enabled", fact("unprivileged", "0"), fact("nesting", "1"))
 	}
-	return j.Find("CT_PRIVILEGED", "", subject, "the container is privileged", fact("unprivileged", "0"))
+	return j.Find("CT_PRIVILEGED", "", subject, "the guest is privileged", fact("unprivileged", "0"))
 }
 
 // guestNICs compares a guest's network devices with its node's interfaces. links is nil if

@@ -22,7 +22,7 @@ func init() {
 		Why: "Applications see an empty directory instead of the share, and what they write there fills the guest's own " +
 			"disk.",
 		Detection: "The guest's fstab lists a network share, without noauto or an automount, that is not in its mount table; " +
-			"or a container's bind mount predates the node's mount of the share.",
+			"or an LXC guest's bind mount predates the node's mount of the share.",
 		Remedy: &Remedy{
 			Advice:   "Check that the file server is up, mount the share, and restart the services that use it.",
 			Commands: []Command{inGuest("mount", "{key}")},
@@ -35,7 +35,7 @@ func init() {
 		Path:     impact.Path{At: impact.Mounts, Effect: impact.Breaks, Produces: symptom.NoService | symptom.Dropped},
 		During:   impact.Teardown,
 		Why:      "The kernel makes a filesystem read-only after a disk error, and nothing in the guest can write to it.",
-		Detection: "A container's volume or a filesystem in a VM's fstab is ext4 or XFS and is read-only, although it is configured " +
+		Detection: "An LXC guest's volume or a filesystem in a VM's fstab is ext4 or XFS and is read-only, although it is configured " +
 			"as writable.",
 		Notes: "Linux 6.12 to 6.14 show no flag when ext4 stops writing. The error is then reported only from the kernel log.",
 		Remedy: &Remedy{
@@ -53,7 +53,7 @@ func init() {
 			"extension such as Ubuntu Pro still covers is information.",
 		Notes: "The dates cover AlmaLinux, Alpine, Amazon Linux, CentOS, Debian, Devuan, Fedora, " +
 			"Linux Mint, NixOS, openSUSE Leap, Oracle Linux, RHEL, Rocky Linux, SLES and " +
-			"Ubuntu. A container of a Debian derivative is judged by its Debian base.",
+			"Ubuntu. An LXC guest of a Debian derivative is judged by its Debian base.",
 		Remedy: &Remedy{
 			Advice: "Back up the guest, then upgrade it to a supported release.",
 		},
@@ -79,7 +79,7 @@ func (j Judge) unmountedShares(l model.GuestLook, system parse.GuestSystem, log 
 		f := j.Find("GUEST_SHARE_NOT_MOUNTED", "", l.Row.Subject(), summary, fact("mount_point", share.Target)).keyed(share.Target)
 		if l.Config.Current.Unprivileged && !strings.HasPrefix(share.Type, "fuse.") {
 			f.detail("An unprivileged container cannot mount network shares.").
-				remedy(Remedy{Advice: "Mount the share on the node and pass it to the container as a bind mount, in place of its fstab entry."})
+				remedy(Remedy{Advice: "Mount the share on the node and pass it to the guest as a bind mount, in place of its fstab entry."})
 		} else if f != nil {
 			explainGuestMount(f, share.Target, log)
 		}
@@ -127,9 +127,9 @@ func (j Judge) StaleBindMounts(l model.GuestLook, inside []parse.SystemMount, on
 		summary := show.ID(target) + " shows a local directory instead of the share at " + show.ID(source.Target)
 		out = append(out, j.Find("GUEST_SHARE_NOT_MOUNTED", "", l.Row.Subject(), summary, fact("mount_point", target)).
 			keyed(target).
-			detail("The container started before the node had mounted the share.").
+			detail("The guest started before the node had mounted the share.").
 			remedy(Remedy{
-				Advice:       "Restart the container to pick up the share.",
+				Advice:       "Restart the guest to pick up the share.",
 				Precondition: "Save any files written to that directory since the start; the share will hide them.",
 				Commands:     []Command{guestTool("reboot")},
 			}).

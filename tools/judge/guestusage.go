@@ -66,7 +66,7 @@ func init() {
 		Group:     groupGuestMemory,
 		Transient: true,
 		Why:       "When a guest runs out of memory, the kernel OOM-kills its processes.",
-		Detection: "A container's usage excludes the page cache. A VM's figure includes its cache, so it is only information.",
+		Detection: "An LXC guest's usage excludes the page cache. A VM's figure includes its cache, so it is only information.",
 		Remedy: &Remedy{
 			Advice: "Find the process that uses the memory, or add memory under {vmid} → {disks-tab}.",
 		},

@@ -383,9 +383,9 @@ func (r *GuestHealth) Tables() []show.Table {
 		facts = append(facts, "snapshots", fmt.Sprint(s.Count)+show.If(s.OldestAt != "", " (oldest "+s.OldestAt+")"))
 	}
 	if b := r.Backup; b != nil {
-		facts = append(facts, "newest backup", model.Share(show.Join(" on ", cmp.Or(b.NewestAt, b.Verdict), b.NewestStorage), "", show.Elapsed(b.NewestAgeS)))
+		facts = append(facts, "newest backup", model.Share(show.Join(" on ", cmp.Or(b.NewestAt, model.BackupVerdictText(b.Verdict)), b.NewestStorage), "", show.Elapsed(b.NewestAgeS)))
 		for _, p := range b.Promises {
-			facts = append(facts, "backup job", strings.TrimSpace(p.Job+" "+p.Schedule+" to "+p.Storage)+": "+p.Verdict)
+			facts = append(facts, "backup job", strings.TrimSpace(p.Job+" "+p.Schedule+" to "+p.Storage)+": "+model.BackupVerdictText(p.Verdict))
 		}
 		for _, p := range b.Passed {
 			facts = append(facts, "skipped by job", p.Job+": "+p.Reason)

@@ -52,7 +52,7 @@ func init() {
 		Notes: "A KVM entry failure names the VM that ended with it, whose stopped state is " +
 			"listed below.\n" +
 			"A GPU driver that nomodeset or DRIVER.modeset=0 on the kernel command line turns " +
-			"off is not a fault, unless a container needs the GPU. Options in /etc/modprobe.d " +
+			"off is not a fault, unless an LXC guest needs the GPU. Options in /etc/modprobe.d " +
 			"are not read.",
 		Remedy: &Remedy{
 			Advice:   "Read the kernel log.",
@@ -114,7 +114,7 @@ var eventReports = []eventReport{
 		code: "NODE_NETWORK_ERRORS",
 		what: "the neighbour (ARP) table was full",
 		advice: "Raise the sysctls net.ipv4.neigh.default.gc_thresh3 and net.ipv6.neigh.default.gc_thresh3, or find the " +
-			"container that scans the network.",
+			"LXC guest that scans the network.",
 	},
 	{
 		kind:     allowlist.EventNetdevStuck,
@@ -122,7 +122,7 @@ var eventReports = []eventReport{
 		thisBoot: true,
 		minutes:  10,
 		what:     "the kernel could not release interface {device}",
-		advice:   "Containers can hang when they start or stop until the node is rebooted. Unmount shares inside a container before it stops.",
+		advice:   "LXC guests can hang when they start or stop until the node is rebooted. Unmount shares inside an LXC guest before it stops.",
 	},
 	{
 		kind:     allowlist.EventPCIeCorrected,
@@ -169,7 +169,7 @@ var eventReports = []eventReport{
 		code:     "NODE_DEVICE_ERROR",
 		perDay:   3,
 		what:     "the NVIDIA driver rejected a library of another version",
-		advice:   "Install the same driver version on the node and in its containers, then reboot.",
+		advice:   "Install the same driver version on the node and in its LXC guests, then reboot.",
 	},
 	{
 		kind:  allowlist.EventZFSPanic,

@@ -30,7 +30,7 @@ func init() {
 			"storage, faulty memory and kernel regressions.",
 		Detection: "Reads hung tasks, CPU lockups, oopses and segfaults of Proxmox daemons and QEMU from the " +
 			"journal, and crashes of three or more system programs. Tasks that hung during an NFS, SMB or iSCSI outage or after a ZFS panic do not count. " +
-			"A container's process of the same name counts too, because the kernel does not tell them apart. Split locks in VMs are information.",
+			"An LXC guest's process of the same name counts too, because the kernel does not tell them apart. Split locks in VMs are information.",
 		Notes: "For an oops or lockup, it names the module that was running, and a new kernel as " +
 			"a lead. For a hung task, it names disk errors or a backup at the same time, or " +
 			"stalled ZFS writes.",
@@ -72,7 +72,7 @@ func checkKernelStalls(t *Target) []*Finding {
 // containerDoubt qualifies a crash on a node that has containers, or returns "".
 func containerDoubt(t *Target) string {
 	hasContainers := slices.ContainsFunc(t.Guests, func(g model.AuditGuest) bool { return g.Row.Type == "lxc" })
-	return show.If(hasContainers, "A process of the same name in a container leaves the same message.")
+	return show.If(hasContainers, "A process of the same name in an LXC guest leaves the same message.")
 }
 
 // scatteredCrashes reports crashes of several stable programs. Those within one minute count

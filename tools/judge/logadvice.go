@@ -91,7 +91,7 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 	allowlist.LogUserNamespace: {
 		what:        "that it could not set up a user namespace",
 		advice:      "Allow user namespaces, or turn off PrivateUsers in the unit.",
-		inContainer: "Enable nesting under {vmid} → Options → Features, then restart the container.",
+		inContainer: "Enable nesting under {vmid} → Options → Features, then restart the guest.",
 	},
 	allowlist.LogSocket: {
 		what:   "that it could not create its Unix socket",
@@ -166,7 +166,7 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 	allowlist.LogFUSE: {
 		what:        "that the FUSE device is missing",
 		advice:      "Load the fuse module. A Docker container also needs /dev/fuse.",
-		inContainer: "Enable FUSE under {vmid} → Options → Features, then restart the container.",
+		inContainer: "Enable FUSE under {vmid} → Options → Features, then restart the guest.",
 		replaces:    true,
 	},
 	allowlist.LogSerialDenied: {
@@ -208,7 +208,7 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 	allowlist.LogAppArmor: {
 		what:        "that Docker could not load its AppArmor profile",
 		advice:      "Install the apparmor package, then restart Docker.",
-		inContainer: "Enable nesting under {vmid} → Options → Features and update the node, then restart the container.",
+		inContainer: "Enable nesting under {vmid} → Options → Features and update the node, then restart the guest.",
 	},
 	allowlist.LogMountHelper: {
 		what:   "that support for the filesystem is missing",

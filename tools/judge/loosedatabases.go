@@ -12,7 +12,7 @@ func init() {
 		Severity: Warning,
 		Priority: priorityBackup,
 		Keyed:    true,
-		Why:      "A database is in a container's own layer. Recreating the container, as every update does, deletes it.",
+		Why:      "A database is in the container itself, outside its volumes. Recreating the container, as every update does, deletes it.",
 		Detection: "A running Docker container has a file of PostgreSQL, MySQL, MongoDB or SQLite outside its mounts, and that file or " +
 			"its write-ahead log was written after the container was created. A deep scan, `apps` and `updates` search, and other answers report what they last found. The search goes by " +
 			"name, at most twelve levels deep.",
@@ -44,7 +44,7 @@ func (j Judge) LooseDatabases(place model.ContainerPlace, c model.Container, loo
 	rescue := j.guardFor(dataloss.Risk{Endangered: []dataloss.Endangered{{Container: c, Databases: loose}}})
 	for volume, together := range show.Groups(loose, func(db model.LooseDatabase) string { return db.Volume }) {
 		code := show.Either(volume == "", "DATABASE_IN_CONTAINER", "DATABASE_IN_ANONYMOUS_VOLUME")
-		summary := show.ID(c.Name) + " keeps " + dataloss.Endangered{Container: c, Databases: together}.Text()
+		summary := model.DatabaseAtRisk + ": " + show.ID(c.Name) + " keeps " + dataloss.Endangered{Container: c, Databases: together}.Text()
 		evidence := []Evidence{fact("container", c.Name)}
 		for _, db := range together[:min(len(together), dataloss.MostNamed)] {
 			evidence = append(evidence, fact("path", show.Clean(db.Path)))

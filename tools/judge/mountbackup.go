@@ -275,26 +275,12 @@ func (g GuestFiles) archived(b *model.MountBackup, src string, doubt func() stri
 		return model.BackupUnknown, reason
 	}
 	b.Archive, b.ArchiveAt, b.ArchiveAgeS = r.NewestVolume, r.NewestAt, r.NewestAgeS
-	b.Weakness = g.weakness()
+	b.Weakness = r.Weakness
 	if g.ObeysPxarExcludes() {
 		b.Assumes = "no .pxarexclude file outside the searched places excludes it"
 	}
 	said := fmt.Sprintf("%s was backed up %s", b.GuestVolume, show.Ago(*r.NewestAgeS))
 	return model.BackupYes, show.Join("; ", said, r.Reason, b.Weakness.Text(b.ArchiveAgeS))
-}
-
-// weakness goes by the findings about the guest, so that it agrees with the list of backups.
-func (g GuestFiles) weakness() model.BackupWeakness {
-	has := func(code string) bool {
-		return slices.ContainsFunc(g.Findings, func(f *Finding) bool { return f != nil && f.Code == code && f.Severity != Info })
-	}
-	switch {
-	case has("BACKUP_STALE"):
-		return model.BackupOverdue
-	case has("BACKUP_SAME_POOL"):
-		return model.BackupOnSameDisk
-	}
-	return ""
 }
 
 // leftOut applies the exclusions of each job that selects the guest to a path. Backups do

@@ -82,7 +82,7 @@ func TestBackupOverviewCountsUnreadGuestsAsUnknown(t *testing.T) {
 		Guests:   []model.Guest{{VMID: 101}, {VMID: 102, Cluster: "b"}},
 		Clusters: []StatusCluster{{Backups: []model.GuestBackup{{VMID: 101, Verdict: model.BackupFresh}}}, {}},
 	}
-	if got := facts.backupsOverview(); got != "1 of 2 up to date, 1 unknown" {
+	if got := facts.backupsOverview(); got != "1 of 2 fresh, 1 unknown" {
 		t.Error(got)
 	}
 }
@@ -133,7 +133,7 @@ func TestBackupOverviewNamesDeliberateGaps(t *testing.T) {
 	facts := StatusFacts{Guests: make([]model.Guest, 3), Clusters: []StatusCluster{{Backups: []model.GuestBackup{
 		{Verdict: model.BackupFresh}, {Verdict: model.BackupNever, OptedOut: true}, {Verdict: model.BackupStale, Idle: true},
 	}}}}
-	if got := facts.backupsOverview(); got != "1 of 3 up to date, 1 stale (idle), 1 with no backup (excluded)" {
+	if got := facts.backupsOverview(); got != "1 of 3 fresh, 1 stale (idle), 1 with no backup (excluded)" {
 		t.Error(got)
 	}
 }

@@ -26,7 +26,7 @@ func mayLackNesting(c model.Container) bool {
 // CT_DOCKER_NO_NESTING is not raised while the daemon is stopped.
 func blameNesting(t *Target, f *Finding) {
 	if t.Guest.Row.Type == "lxc" && !model.MayNest(t.Guest.Config.Current) {
-		f.detail("The container lacks the nesting feature, which Docker usually needs.").
+		f.detail("The guest lacks the nesting feature, which Docker usually needs.").
 			remedyOf("CT_DOCKER_NO_NESTING").
 			causedBy(nestingCause(t.Subject))
 	}

@@ -46,9 +46,9 @@ func init() {
 		Keyed:     true,
 		Why:       "Guests see an empty directory, and anything written there fills the filesystem below.",
 		Detection: "A share or nofail disk in /etc/fstab is not mounted. Information only for a nofail entry that no " +
-			"container bind-mounts, unless it is one of several numbered disks beside a mergerfs pool.",
+			"LXC guest bind-mounts, unless it is one of several numbered disks beside a mergerfs pool.",
 		Remedy: &Remedy{
-			Advice:   "Mount it, then restart the containers that use it.",
+			Advice:   "Mount it, then restart the LXC guests that use it.",
 			Commands: []Command{onNode("mount", "{key}")},
 		},
 	}, Rule{

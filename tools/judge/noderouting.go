@@ -52,9 +52,9 @@ func init() {
 		During:    impact.Down,
 		Priority:  priorityNode,
 		Transient: true,
-		Why:       "The node cannot resolve names, nor can containers that inherit its DNS servers.",
+		Why:       "The node cannot resolve names, nor can LXC guests that inherit its DNS servers.",
 		Detection: "Every server in /etc/resolv.conf is on a local subnet and did not answer the last ARP request.",
-		Notes:     "A server that is a running container of that node does not count.",
+		Notes:     "A server that is a running LXC guest of that node does not count.",
 		Remedy: &Remedy{
 			Advice:   "Start the DNS server, or correct its address under System → DNS. Then test a lookup.",
 			Commands: []Command{onNode("getent", "hosts", "download.proxmox.com")},

@@ -94,7 +94,7 @@ func withVFIOLead(f *Finding, device string, present []string) *Finding {
 		return f
 	}
 	return f.detail("Possibly related: a PCI device is bound to vfio-pci for passthrough to a VM.").remedy(Remedy{
-		Advice:   "Check which driver the GPU uses. Containers cannot use it while it is bound to vfio-pci.",
+		Advice:   "Check which driver the GPU uses. LXC guests cannot use it while it is bound to vfio-pci.",
 		Commands: []Command{onNode("lspci", "-nnk")},
 	})
 }

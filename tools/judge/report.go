@@ -72,7 +72,7 @@ type Report struct {
 	Temperatures []Temperature   `json:"-"`
 }
 
-// A ContainerState is a container with its [model.ContainerSummary].
+// A ContainerState is a container with the word under which it is counted.
 type ContainerState struct {
 	model.Where
 	Name, Runtime, Summary string
@@ -82,9 +82,8 @@ type ContainerState struct {
 
 // ContainerStatesOf lists the containers of one runtime.
 func ContainerStatesOf(a model.RuntimeAnswer) []ContainerState {
-	finished := model.FinishedJobs(a.Containers)
 	return show.Each(a.Containers, func(c model.Container) ContainerState {
-		return ContainerState{a.Place.Where, c.Name, a.Place.Runtime, model.ContainerSummary(c.State, c.Health, finished[c.Name]), termsOf(c)}
+		return ContainerState{a.Place.Where, c.Name, a.Place.Runtime, c.Condition().Kind(), termsOf(c)}
 	})
 }
 
@@ -300,7 +299,7 @@ func (r *Report) Tables() []show.Table {
 			{Name: "memory_used", Right: true, Value: func(c Capacity) string { return show.Size(c.MemoryUsedBytes) }},
 			{Name: "memory_total_bytes", Header: "memory total"}, {Name: "cluster"},
 		}),
-		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),
+		r.guestTable(),
 		r.stackTable(),
 		r.serviceTable(),
 		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime user containers running cluster"),

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/description"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/show"
 )
@@ -22,6 +23,8 @@ type ReportStack struct {
 	Volumes []string `json:"volumes"`
 	model.FileVerdict
 	LastSeenAt string `json:"last_seen_at,omitempty"`
+	// Protection is that of its row among the applications.
+	Protection protection.Protection `json:"-"`
 	// Services and ServiceNotes are the table of `pvelens stacks NAME`.
 	Services     []ServiceRow `json:"-"`
 	ServiceNotes []string     `json:"-"`
@@ -111,9 +114,9 @@ func (r *Report) UnreadFilesNote() string {
 func (r *Report) stackTable() show.Table {
 	list := func(texts []string) string { return strings.Join(texts, ", ") }
 	t := column.Table("Stacks", r.Stacks, column.List[ReportStack]{
-		{Name: "name", Header: "stack"}, {Name: "guest", Value: ReportStack.Text},
-		{Name: "state", Value: func(s ReportStack) string { return s.Condition() + show.If(!s.IsRemoved(), ", "+s.Count()) }},
+		{Name: "name", Header: "stack"}, {Name: "where", Value: ReportStack.Text}, {Name: "state", Value: ReportStack.StateText},
 		{Name: "differs", Value: ReportStack.DiffersText},
+		{Name: "data", Value: func(s ReportStack) string { return s.Protection.DataWarning() }},
 		{Name: "ports", Value: func(s ReportStack) string { return list(s.Ports) }},
 		{Name: "directory"},
 		{Name: "images", Value: func(s ReportStack) string { return list(s.Images) }},

@@ -51,8 +51,8 @@ func init() {
 		Excusable: true,
 		Keyed:     true,
 		Why:       "Creating or deleting a snapshot was interrupted. Later snapshots and backups can fail.",
-		Detection: "The snapshot has a snapstate, or is named vzdump, and no running task explains it. Or a task has been creating a container's snapshot for 15 minutes.",
-		Notes: "Proxmox freezes a container while it takes a snapshot, so it also warns if a " +
+		Detection: "The snapshot has a snapstate, or is named vzdump, and no running task explains it. Or a task has been creating an LXC guest's snapshot for 15 minutes.",
+		Notes: "Proxmox freezes an LXC guest while it takes a snapshot, so it also warns if a " +
 			"backup has not thawed one after 15 minutes. A failed snapshot task, its stale " +
 			"lock and the unfinished snapshot are one item.",
 		Remedy: &Remedy{
@@ -138,11 +138,11 @@ func (a *about) hanging(r model.Snapshot, node string, settings parse.GuestSetti
 	f := a.find("SNAPSHOT_STUCK", "", summary, fact("snapstate", r.State), fact("created_at", r.CreatedAt)).
 		keyed(r.Name).
 		causedBy(hangCause(a.subject)).
-		detail("A running container is frozen during this step.").
-		remedy(checkTasks(node, "Check the storage, then stop the task. FUSE and NFS mounts in a container can block the freeze; back it up in stop mode if it has any."))
+		detail("A running LXC guest is frozen during this step.").
+		remedy(checkTasks(node, "Check the storage, then stop the task. FUSE and NFS mounts in an LXC guest can block the freeze; back it up in stop mode if it has any."))
 	if slices.Contains(settings.Features, parse.Option{Key: "fuse", Value: "1"}) {
 		f.detail("This one has FUSE enabled (fuse=1), and a FUSE mount can deadlock the freeze.").
-			advise("Stop the task. Back the container up in stop mode, or remove its FUSE mounts and turn off FUSE under Options → Features.")
+			advise("Stop the task. Back the guest up in stop mode, or remove its FUSE mounts and turn off FUSE under Options → Features.")
 	}
 }
 

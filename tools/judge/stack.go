@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"pvelens/tools/model"
-	"pvelens/tools/model/description"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/blockdevices"
 	"pvelens/tools/show"
@@ -61,29 +60,17 @@ func (r *Stack) Sentence() string {
 		return fmt.Sprintf("Stacks %s could not be inspected: %s.", place, show.Join(", ", r.Status, r.Reason))
 	}
 	if r.State == model.StackRemoved {
-		return show.ID(r.Project) + " " + place + " was taken down" + show.If(r.LastSeenAt != "", "; it was last seen at "+r.LastSeenAt) + "."
+		return show.ID(r.Project) + " " + place + " was removed" + show.If(r.LastSeenAt != "", "; it was last seen at "+r.LastSeenAt) + "."
 	}
-	off := []string{}
-	for _, s := range r.Services {
-		switch {
-		case isAmiss(s) && s.State == model.StackRunning:
-			off = append(off, show.ID(s.Service)+" is "+s.Health)
-		case isAmiss(s):
-			off = append(off, show.ID(s.Service)+" is "+s.State)
-		}
-	}
-	var members []model.Container
-	for _, s := range r.Services {
-		members = append(members, s.Containers...)
-	}
-	state := description.Stack{State: r.State, Unhealthy: description.StackOf(r.Project, members).Unhealthy}.Condition()
+	off := show.Each(show.Only(r.Services, isAmiss), func(s model.StackService) string { return show.ID(s.Service) + " " + s.Condition().Predicate() })
+	state := r.Condition()
 	if r.Swarm && len(r.Services) == 0 {
 		return fmt.Sprintf("%s has no current task %s.", show.ID(r.Project), place)
 	}
-	sentence := show.ID(r.Project) + " " + place + " is " + state
-	hasOwnState := func(s model.StackService) bool { return s.State != state }
+	sentence := show.ID(r.Project) + " " + place + " " + state.Predicate()
+	hasOwnState := func(s model.StackService) bool { return s.Condition() != state }
 	if len(off) > 0 && slices.ContainsFunc(r.Services, hasOwnState) {
-		sentence += show.Either(state == model.StackRunning, ", but ", ": ") + show.Few(off)
+		sentence += show.Either(state.Word() == model.StackRunning, ", but ", ": ") + show.Few(off)
 	}
 	if missing := r.Missing(); missing != nil {
 		sentence += ". There is no container for " + show.Few(show.IDs(missing)) + ", which may be intended"

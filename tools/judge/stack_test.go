@@ -238,7 +238,7 @@ func TestContainerWords(t *testing.T) {
 	}
 	words := map[string]string{}
 	for _, c := range model.Containers(a) {
-		words[c.Name] = strings.TrimSpace(c.StateText() + " " + c.Health)
+		words[c.Name] = strings.TrimSpace(c.Condition().Text() + " " + c.Health)
 	}
 	want = map[string]string{
 		"app-web-1": "running healthy", "app-db-1": "running unhealthy", "app-init-1": "exited (0)", "app-job-1": "exited (137)", "app-cache-1": "running starting",

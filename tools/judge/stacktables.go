@@ -97,7 +97,7 @@ func (r *Stack) serviceTable() show.Table {
 	all := slices.Concat(show.Each(r.Services, func(s model.StackService) []model.Container { return s.Containers })...)
 	for _, s := range show.ProblemsFirst(r.Services, isAmiss) {
 		if len(s.Containers) == 0 {
-			t.Rows, t.Colours = append(t.Rows, []string{s.Service, s.State}), append(t.Colours, nil)
+			t.Rows, t.Colours = append(t.Rows, []string{s.Service, s.Condition().Text()}), append(t.Colours, nil)
 		}
 		if s.NetworkMode != "" {
 			t = t.Noted(show.ID(s.Service) + " has network_mode: " + show.ID(s.NetworkMode))
@@ -109,12 +109,7 @@ func (r *Stack) serviceTable() show.Table {
 			} else if len(s.Containers) > 1 {
 				name = c.Name
 			}
-			state := c.StateText()
-			if s.State == model.StackFinished {
-				state = s.State
-			} else if c.Health != "" && c.State == model.Running { // a narrow terminal has no room for both
-				state = c.Health
-			}
+			state := c.Condition().Text()
 			if ended := parse.Ended(c.Status); ended > 0 && s.State != model.StackFinished {
 				state += " " + show.Ago(int64(ended.Seconds()))
 			}
@@ -124,7 +119,7 @@ func (r *Stack) serviceTable() show.Table {
 		}
 	}
 	for _, c := range r.OneOff {
-		t = t.Noted(fmt.Sprintf("%s: %s %s (%s)", show.Either(c.Hook == "", "one-off", c.Hook+" hook"), c.Service, c.Name, c.StateText()))
+		t = t.Noted(fmt.Sprintf("%s: %s %s, %s", show.Either(c.Hook == "", "one-off", c.Hook+" hook"), c.Service, c.Name, c.Condition().Text()))
 	}
 	return t
 }

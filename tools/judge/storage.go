@@ -62,7 +62,7 @@ func init() {
 		Priority:  priorityGuestDisk,
 		Keyed:     true,
 		Why:       "Proxmox VE refuses to start a guest whose storage does not allow its type of disk.",
-		Detection: "Compares each attached disk with its storage's content types: images for VMs, rootdir for containers. Templates are skipped. A disabled or undefined storage is reported as STORAGE_INACTIVE.",
+		Detection: "Compares each attached disk with its storage's content types: images for VMs, rootdir for LXC guests. Templates are skipped. A disabled or undefined storage is reported as STORAGE_INACTIVE.",
 		Remedy: &Remedy{
 			Advice: "Add the content type under Datacenter → Storage → {key} → Edit.",
 		},

@@ -64,7 +64,7 @@ func init() {
 		Notes: "Guests that are paused or stopped because the pool refuses writes, and the " +
 			"kernel's messages about it, are listed under this finding.",
 		Remedy: &Remedy{
-			Advice: "Find the disks and snapshots that use the space. To return unused blocks, trim containers with pct fstrim. " +
+			Advice: "Find the disks and snapshots that use the space. To return unused blocks, trim LXC guests with pct fstrim. " +
 				"For a VM, enable Discard on its disks, stop and start it, then trim inside it.",
 			Commands: []Command{onNode("lvs")},
 		},

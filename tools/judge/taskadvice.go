@@ -20,7 +20,7 @@ var failureAdvice = map[allowlist.FailureKind]string{
 	allowlist.FailureSpace:        "Free up space on the storage or the guest's disk, then try again.",
 	allowlist.FailureMissing:      "Restore what is missing, or correct the guest's configuration, then try again.",
 	allowlist.FailurePCI:          "Check that the IOMMU is enabled, that the PCI address has not changed, and that nothing else uses a device of the same IOMMU group.",
-	allowlist.FailureOSVersion:    "Update pve-container if the container's OS release is new. If the release is very old, use a newer one.",
+	allowlist.FailureOSVersion:    "Update pve-container if the guest's OS release is new. If the release is very old, use a newer one.",
 	allowlist.FailureHostKey:      "Check that root can log in over SSH from this node to the target node. After a reinstallation or key change, run pvecm updatecerts on both.",
 	allowlist.FailureHookscript:   "Read the hookscript's output in the task log. The guest cannot start until its pre-start phase succeeds.",
 	allowlist.FailureKVM:          "Enable VT-x or SVM in the node's firmware. If the node is itself a VM, enable nested virtualization.",
@@ -29,10 +29,10 @@ var failureAdvice = map[allowlist.FailureKind]string{
 	allowlist.FailureImageInUse:   "Find the other VM or process that has the disk image open.",
 	allowlist.FailureCorrupt:      "Copy the disk image, and examine the copy with qemu-img info and qemu-img check. Restore a backup only if it is damaged.",
 	allowlist.FailureStorage:      "Check under Datacenter → Storage that the storage is enabled and reachable on each node that needs it.",
-	allowlist.FailureIDMap:        "Check that the container's lxc.idmap ranges do not overlap, and that /etc/subuid and /etc/subgid allow them for root.",
-	allowlist.FailureInit:         "Check that the container's root volume is mounted and contains a system for the node's CPU architecture.",
-	allowlist.FailureMountEntry:   "Check that the source and target of each lxc.mount.entry in the container's configuration exist.",
-	allowlist.FailureCgroup:       "Check the lxc.cgroup and lxc.cgroup2 lines in the container's configuration against the node's cgroup version.",
+	allowlist.FailureIDMap:        "Check that the guest's lxc.idmap ranges do not overlap, and that /etc/subuid and /etc/subgid allow them for root.",
+	allowlist.FailureInit:         "Check that the guest's root volume is mounted and contains a system for the node's CPU architecture.",
+	allowlist.FailureMountEntry:   "Check that the source and target of each lxc.mount.entry in the guest's configuration exist.",
+	allowlist.FailureCgroup:       "Check the lxc.cgroup and lxc.cgroup2 lines in the guest's configuration against the node's cgroup version.",
 	allowlist.FailureGuestNIC:     "Check the bridge and VLAN tag of each of the guest's network devices.",
 	allowlist.FailureSnapshot:     "Local snapshots can move only on ZFS, Btrfs or qcow2, and only while the guest is stopped or replicated. Otherwise remove the snapshots first.",
 	allowlist.FailureLocalOnly:    "Detach the local ISO image, device or bind mount before you migrate the guest.",
@@ -76,8 +76,8 @@ var failureAdvice = map[allowlist.FailureKind]string{
 	allowlist.FailureDeviceNodes:  "The archive holds device nodes or IDs that an unprivileged container cannot have. If you trust its contents, restore it as a privileged container, which is less isolated from the node.",
 	allowlist.FailurePermission:   "Check the storage's permissions. An NFS export needs no_root_squash, and an unprivileged container accesses it as user 100000.",
 	allowlist.FailureImmutable:    "A file that Proxmox rewrites at each start is immutable. Clear that with pct mount and chattr -i. A file such as /etc/.pve-ignore.resolv.conf makes Proxmox skip it.",
-	allowlist.FailureOldSystemd:   "Upgrade the container's distribution, or move its workload to a VM.",
-	allowlist.FailureOffline:      "Shut the guest down and migrate it offline, or use restart mode for a container.",
+	allowlist.FailureOldSystemd:   "Upgrade the guest's distribution, or move its workload to a VM.",
+	allowlist.FailureOffline:      "Shut the guest down and migrate it offline, or use restart mode for an LXC guest.",
 	allowlist.FailureLiveState:    "QEMU could not load the VM's saved or transferred state. Check that the QEMU version, CPU type and devices match those it ran with. For a migration, update both nodes or migrate offline.",
 	allowlist.FailureStorageType:  "Choose a target storage of the same type, or move the guest by backup and restore.",
 	allowlist.FailureMirror:       "Copying a disk failed. Check the free space and the kernel log on both sides, or copy it while the VM is stopped.",
@@ -92,11 +92,11 @@ var failureAdvice = map[allowlist.FailureKind]string{
 
 	allowlist.FailureBridge:          "Choose an existing bridge for the guest's network device, or create it under System → Network. If it is an SDN VNet, apply the SDN configuration instead.",
 	allowlist.FailureISO:             "The ISO image is gone. Set the VM's CD/DVD drive to \"Do not use any media\" under Hardware, or upload the image again.",
-	allowlist.FailureAppArmor:        "AppArmor could not confine the container. Check that the node runs a Proxmox kernel without apparmor=0, and any lxc.apparmor lines in the container's configuration.",
+	allowlist.FailureAppArmor:        "AppArmor could not confine the guest. Check that the node runs a Proxmox kernel without apparmor=0, and any lxc.apparmor lines in the guest's configuration.",
 	allowlist.FailureLoop:            "The raw image could not be attached. Check that it exists and that root can write to it. If so, load the loop module, or reboot if the running kernel's modules were removed.",
-	allowlist.FailureLXCOption:       "LXC rejected a custom lxc.* line in the container's configuration. Correct or remove it.",
-	allowlist.FailureInitExec:        "Check that the container's root volume is mounted, has /sbin/init, and is for the node's CPU architecture.",
-	allowlist.FailureOSType:          "Proxmox does not recognise the container's system. Check that its root volume or template is complete, or set its ostype to unmanaged.",
+	allowlist.FailureLXCOption:       "LXC rejected a custom lxc.* line in the guest's configuration. Correct or remove it.",
+	allowlist.FailureInitExec:        "Check that the guest's root volume is mounted, has /sbin/init, and is for the node's CPU architecture.",
+	allowlist.FailureOSType:          "Proxmox does not recognise the guest's system. Check that its root volume or template is complete, or set its ostype to unmanaged.",
 	allowlist.FailureVolumeName:      "Check how that volume is written in the guest's configuration or in the request. It needs a storage and a name that fits its type, such as local-lvm:vm-100-disk-0 or local:100/vm-100-disk-0.qcow2.",
 	allowlist.FailurePartialVG:       "A disk of the volume group is missing. Reconnect it; pvs shows which one it is.",
 	allowlist.FailureDuplicateVG:     "LVM sees the volume group twice. If one disk has several paths, set up multipath. If it is a cloned disk or a second installation, disconnect that disk.",
@@ -130,7 +130,7 @@ var failureAdvice = map[allowlist.FailureKind]string{
 	allowlist.FailurePoolLate:        "The ZFS pool with the VM's cloud-init disk was not imported yet. Start the VM again, and enable zfs-import@ for that pool so that it is imported at boot.",
 	allowlist.FailureACMEPort:        "The HTTP challenge needs port 80, on which another program on the node listens. Move that program, or use a DNS plugin for the domain.",
 	allowlist.FailureHibernated:      "The VM is hibernated. Resume it first, and do not remove the lock.",
-	allowlist.FailureMounted:         "The container's volumes are mounted on the node. When that work is finished, release them with pct unmount.",
+	allowlist.FailureMounted:         "The guest's volumes are mounted on the node. When that work is finished, release them with pct unmount.",
 	allowlist.FailureActivation:      "The kernel refused to activate the thin volume. Read the kernel log for the reason, and check the pool with lvs -a. Make an image of the disk before any repair.",
 }
 
@@ -178,11 +178,11 @@ func adviceFor(kind allowlist.FailureKind, action string) string {
 
 // hookStatusHints says what usually lies behind an exit status of the pre-start hook.
 var hookStatusHints = map[parse.HookStatus]string{
-	parse.HookSetupFailed:  "Proxmox could not update the container's /etc: its disk is full, a file such as resolv.conf is immutable, or it is damaged",
+	parse.HookSetupFailed:  "Proxmox could not update the guest's /etc: its disk is full, a file such as resolv.conf is immutable, or it is damaged",
 	parse.HookNotFound:     "a directory is missing, or the root volume is empty because it is not mounted",
 	parse.HookDenied:       "root was denied access to a mount point, as on NFS with root_squash",
 	parse.HookNoDevice:     "an automount failed",
-	parse.HookRejected:     "pve-container does not support the container's OS release",
+	parse.HookRejected:     "pve-container does not support the guest's OS release",
 	parse.HookReadOnly:     "a mount point is on a read-only filesystem",
 	parse.HookHostDown:     "the server of a share is down",
 	parse.HookStaleHandle:  "a share has a stale file handle",
@@ -213,7 +213,7 @@ func withFailureRemedy(f *Finding, t model.Task) *Finding {
 		})
 	case failureKind(t) == allowlist.FailureExited && t.VMID != nil:
 		return f.remedy(Remedy{
-			Advice:   "The container's service or its init process ended at once. Read the service's log.",
+			Advice:   "The guest's service or its init process ended at once. Read the service's log.",
 			Commands: []Command{onNode("journalctl", "-n", "30", "-u", "pve-container@"+strconv.Itoa(*t.VMID))},
 		})
 	case slices.Contains(explainedInLog, failureKind(t)):
@@ -222,7 +222,7 @@ func withFailureRemedy(f *Finding, t model.Task) *Finding {
 		return f.remedy(Remedy{Advice: advice})
 	case t.Type == "vzstart" && !t.UnderHA: // HA drops the debug option
 		return f.remedy(Remedy{
-			Advice:   "Start the container with debug output to see which step fails.",
+			Advice:   "Start the guest with debug output to see which step fails.",
 			Commands: []Command{guestTool("start", "--debug")},
 		})
 	}

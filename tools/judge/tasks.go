@@ -29,14 +29,14 @@ func init() {
 			"the write; and for a creation, if a later one on the node succeeded, its error " +
 			"is unknown, or its VMID was taken or locked.\n" +
 			"The most specific phrase is shown, ahead of errors from the cleanup. Without " +
-			"one, the next step prints the log, or is a debug start for a container.\n" +
+			"one, the next step prints the log, or is a debug start for an LXC guest.\n" +
 			"Known reasons for any task: no space, memory or quorum; a lock; a timeout of SSH " +
 			"or of a storage lock; an unwritable /etc/pve; a storage that is offline, " +
 			"read-only, suspended or damaged, or whose plugin is missing.\n" +
 			"For a start: hookscript; missing volume, ISO image, bridge or device; VLAN and " +
 			"MTU. For a VM also KVM, CPU type, machine version, NUMA, firmware, TPM, PCI " +
 			"passthrough, rejected QEMU options, locked or corrupt images, and a ZFS pool " +
-			"imported too late. For a container also mount points, network setup, ID mapping, " +
+			"imported too late. For an LXC guest also mount points, network setup, ID mapping, " +
 			"AppArmor, custom lxc lines, cgroup limits, and an init program that cannot run.\n" +
 			"For a migration or replication: SSH login, migration network, local snapshots or " +
 			"devices, linked clones, encrypted ZFS, an older target, a conflicting volume. " +
@@ -50,7 +50,7 @@ func init() {
 			"rate limit.\n" +
 			"A task is listed under the stale lock, inactive storage or uncreated bridge that " +
 			"it ran into. If the bridge exists now, the guests that failed on it are one " +
-			"item. A container's error names no bridge, so it counts if another guest missed " +
+			"item. An LXC guest's error names no bridge, so it counts if another guest missed " +
 			"the bridge within ten minutes, or several on it failed at boot.\n" +
 			"Leads are the Proxmox packages upgraded since the last success and, for a start, " +
 			"configuration edits. If a VM last started before an upgrade of the kernel, QEMU " +
@@ -228,7 +228,7 @@ func failureReason(t model.Task) string {
 		return "a command timed out (" + show.Quote(t.Message) + ")"
 	}
 	if failureKind(t) == allowlist.FailureInitExec {
-		return "the container's init program could not be run"
+		return "the guest's init program could not be run"
 	}
 	reason := show.Quote(cmp.Or(t.Cause, t.Message))
 	if len(t.Causes) > 1 && t.Causes[0].Kind == allowlist.FailureHook {

@@ -62,7 +62,7 @@ func checkTimeSync(t *Target) []*Finding {
 		summary = fmt.Sprintf("the clock is off by %.0f s, which chrony is correcting only slowly", math.Abs(sync.Offset))
 		return []*Finding{t.Judge.Find("NODE_TIME_UNSYNCED", "", t.Subject, summary).explains(clockCause(t.Subject)).remedy(Remedy{
 			Advice:       "Step the clock to the correct time.",
-			Precondition: "The jump also affects containers, HA and Ceph, so choose a quiet moment.",
+			Precondition: "The jump also affects LXC guests, HA and Ceph, so choose a quiet moment.",
 			Commands:     []Command{onNode("chronyc", "makestep")},
 		})}
 	default:
@@ -73,7 +73,7 @@ func checkTimeSync(t *Target) []*Finding {
 
 func noTimeService(t *Target, units parse.SystemdUnits) *Finding {
 	if t.BackupServer {
-		t.NotApplicable("no NTP service is running; a backup server in a container uses the clock of its host")
+		t.NotApplicable("no NTP service is running; a backup server in an LXC guest uses the clock of its host")
 		return nil
 	}
 	// timemaster starts an NTP daemon of its own, which a second one would disturb.

@@ -17,12 +17,12 @@ var setupFailures = map[int]failureMeaning{
 	226: {
 		what:        "systemd could not set up its sandbox",
 		advice:      "Create the path that the log names, or remove it from the unit's sandbox settings.",
-		inContainer: "Enable nesting under {vmid} → Options → Features and restart the container. If it is enabled, create the path that the log names.",
+		inContainer: "Enable nesting under {vmid} → Options → Features and restart the guest. If it is enabled, create the path that the log names.",
 	},
 	243: {
 		what:        "systemd could not set up its credentials",
 		advice:      "Restore the credential file that the log names.",
-		inContainer: "Enable nesting under {vmid} → Options → Features, then restart the container.",
+		inContainer: "Enable nesting under {vmid} → Options → Features, then restart the guest.",
 	},
 }
 

@@ -11,11 +11,11 @@ func init() {
 	registerRules(Rule{
 		Code:     "CT_VOLUME_UNTRIMMED",
 		Severity: Info,
-		Why:      "A thin volume keeps the blocks of deleted files until it is trimmed, and a container cannot trim it itself.",
-		Detection: "The LVM-thin root volume of a running container has more than twice the size of its files allocated. " +
+		Why:      "A thin volume keeps the blocks of deleted files until it is trimmed, and an LXC guest cannot trim it itself.",
+		Detection: "The LVM-thin root volume of a running LXC guest has more than twice the size of its files allocated. " +
 			"The difference exceeds 2 GiB and 5% of the volume.",
 		Remedy: &Remedy{
-			Advice:   "Trim the container's volumes to return the space to the thin pool. The container keeps running.",
+			Advice:   "Trim the guest's volumes to return the space to the thin pool. The guest keeps running.",
 			Commands: []Command{guestTool("fstrim")},
 		},
 		containerOnly: true,

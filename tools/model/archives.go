@@ -232,7 +232,7 @@ func (o *owners) nobodys(a Archive) (owner, reason string) {
 	}
 	what := fmt.Sprintf("this cluster has no guest %d", *a.VMID)
 	if g := o.Guest(*a.VMID); g != nil {
-		what = fmt.Sprintf("guest %d is %s now", *a.VMID, show.Either(g.Type == "lxc", "a container", "a VM"))
+		what = fmt.Sprintf("guest %d is %s now", *a.VMID, show.Either(g.Type == "lxc", "an LXC guest", "a VM"))
 	}
 	// The newest one of its kind is in this cluster's log: nobody has written since.
 	newest := Find(ArchivesOf(o.all, *a.VMID), func(b Archive) bool { return b.Storage == a.Storage && b.Type == a.Type })

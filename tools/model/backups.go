@@ -274,6 +274,8 @@ type GuestBackup struct {
 	SurvivesNodeLoss string `json:"survives_node_loss,omitempty"`
 	// VerifiedAt is when a backup server last verified one of its backups successfully.
 	VerifiedAt string `json:"verified_at,omitempty"`
+	// Weakness is what speaks against relying on its newest backup.
+	Weakness BackupWeakness `json:"backup_weakness,omitempty"`
 
 	// These repeat other fields under the names that single-guest results first used.
 	PassedJobs  []PassedJob `json:"passed_jobs,omitempty"`
@@ -305,24 +307,6 @@ type BackupCalendar struct {
 	GuestBackup
 	Days  []string `json:"days"`
 	Until string   `json:"until"` // the last day, as 2006-01-02
-}
-
-// Last says when the newest backup was made, by the calendar and not by the hour:
-// "today", "yesterday", "19 days ago", "never", "unknown".
-func (c BackupCalendar) Last() string {
-	switch {
-	case c.Verdict == Unknown:
-		return "unknown"
-	case c.NewestAt == "":
-		return "never"
-	}
-	ago := int(*c.NewestAgeS / 86400)
-	for i, d := range c.Days {
-		if d == DayMade {
-			ago = len(c.Days) - 1 - i
-		}
-	}
-	return show.Either(ago < 2, []string{"today", "yesterday"}[min(ago, 1)], show.Many(ago, "day")+" ago")
 }
 
 // A BackupPromise is one job that takes a guest, held against its own schedule and
@@ -368,13 +352,6 @@ func (r *GuestBackup) Brief() {
 	if r.Verdict == BackupStale || r.Verdict == BackupRecent || r.Verdict == BackupLate {
 		r.NotRead = nil // nothing that could hold a newer one
 	}
-}
-
-// Text sums a row up for people.
-func (r *GuestBackup) Text() string {
-	return show.Join("; ", show.Join(": ", r.Verdict, r.Reason),
-		show.If(r.NewestAt != "", "last backup "+r.NewestAt+" on "+r.NewestStorage),
-		show.If(len(r.Jobs) > 0, "covered by "+strings.Join(r.Jobs, ", ")))
 }
 
 // The words of GuestBackup; unknown is Unknown.
@@ -544,7 +521,7 @@ func BoolInt(b bool) int {
 // BackupTable shows people the guests' backups.
 func BackupTable(rows []GuestBackup) show.Table {
 	return column.Table("Guests", rows, column.List[GuestBackup]{
-		{Name: "guest", Value: GuestBackup.Label}, {Name: "verdict", Header: "backup"}, {Name: "newest_age_s", Header: "age"},
+		{Name: "guest", Value: GuestBackup.Label}, {Name: "backup", Value: GuestBackup.VerdictText}, {Name: "newest_age_s", Header: "age"},
 		{Name: "newest_storage", Header: "storage"},
 		{Name: "jobs", Value: func(r GuestBackup) string { return strings.Join(r.Jobs, ",") }},
 		{Name: "last_run", Value: func(r GuestBackup) string {
@@ -554,9 +531,9 @@ func BackupTable(rows []GuestBackup) show.Table {
 			return show.Join(": ", r.LastRun.Result, r.LastRun.Failure)
 		}},
 		{Name: "notes", Value: func(r GuestBackup) string {
-			return show.Join("; ", show.If(r.Template, "template"), cmp.Or(r.CoveredReason, r.Reason))
+			return show.Join("; ", show.If(r.Template, "template"), r.Caveats(), cmp.Or(r.CoveredReason, r.Reason))
 		}},
-		{Name: "excluded", Value: func(r GuestBackup) string {
+		{Name: "without", Value: func(r GuestBackup) string {
 			return strings.Join(show.Each(r.ExcludedVolumes, func(x ExcludedVolume) string { return x.Key }), ", ")
 		}},
 	})

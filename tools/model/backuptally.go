@@ -28,17 +28,17 @@ func TallyBackups(rows []GuestBackup) BackupTally {
 	return t
 }
 
-// verdicts reads like "15 of 19 up to date, 3 late (pve3 is offline), 1 stale".
+// verdicts reads like "15 of 19 fresh, 3 late (pve3 is offline), 1 stale".
 func (t BackupTally) verdicts() string {
 	part := func(n int, verdict, words string) string {
 		why := t.circumstances(verdict)
 		return show.If(n > 0, fmt.Sprintf("%d %s", n, words)+show.If(why != "", " ("+why+")"))
 	}
-	return show.Join(", ", fmt.Sprintf("%d of %d up to date", t.Fresh, t.Guests),
+	return show.Join(", ", fmt.Sprintf("%d of %d fresh", t.Fresh, t.Guests),
 		part(t.Late, BackupLate, "late"),
 		part(t.Recent, BackupRecent, "recent but unscheduled"),
 		part(t.Stale, BackupStale, "stale"),
-		part(t.Never, BackupNever, "with no backup"),
+		part(t.Never, BackupNever, "with "+NoBackup),
 		part(t.Unknown, Unknown, "unknown"))
 }
 

@@ -7,7 +7,7 @@ type BackupWeakness string
 
 // The weaknesses.
 const (
-	BackupOverdue BackupWeakness = "overdue"
+	BackupOverdue BackupWeakness = BackupStale
 	// BackupOnSameDisk would be lost together with the guest.
 	BackupOnSameDisk BackupWeakness = "same_disk"
 )
@@ -16,7 +16,7 @@ const (
 func (w BackupWeakness) Text(ageS *int64) string {
 	switch w {
 	case BackupOverdue:
-		return "backup overdue, " + show.Elapsed(ageS) + " old"
+		return "backup stale, " + show.Elapsed(ageS) + " old"
 	case BackupOnSameDisk:
 		return "backup only on the same disk"
 	}

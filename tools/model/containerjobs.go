@@ -56,3 +56,22 @@ func (c Container) FailedJob() bool {
 	}
 	return true
 }
+
+// MarkFinishedJobs takes all containers of a runtime.
+func MarkFinishedJobs(containers []Container) {
+	hasEnded := func(c Container) bool { return c.State != parse.StateRunning }
+	isFinished := map[string]bool{}
+	for name, own := range Projects(containers) {
+		if !slices.ContainsFunc(own, hasEnded) {
+			continue
+		}
+		for _, service := range StackOf(own, name).Services {
+			for _, c := range service.Containers {
+				isFinished[c.Name] = c.IsFinishedJob
+			}
+		}
+	}
+	for i, c := range containers {
+		containers[i].IsFinishedJob = isFinished[c.Name]
+	}
+}

@@ -143,6 +143,8 @@ type Container struct {
 	Unit      string `json:"-"` // the user's service that runs a quadlet, or the container's name in its pod
 	// Routine is set if files show no fault in a container that is not running, as for a finished job.
 	Routine bool `json:"-"`
+	// IsFinishedJob is set if its stack shows that it is a job that has ended well.
+	IsFinishedJob bool `json:"-"`
 
 	ImageID    string `json:"image_id,omitempty"`
 	ImageStale bool   `json:"image_stale,omitempty"`
@@ -407,13 +409,6 @@ func compareWhere(a, b Where) int {
 	return cmp.Or(strings.Compare(a.Cluster, b.Cluster), cmp.Compare(a.Guest, b.Guest), strings.Compare(a.Host, b.Host))
 }
 
-func (c Container) StateText() string {
-	if c.ExitCode != nil {
-		return fmt.Sprintf("%s (%d)", c.State, *c.ExitCode)
-	}
-	return c.State
-}
-
 func (c Container) ServiceText() string {
 	s := c.Service
 	if c.Number != nil && *c.Number > 1 {
@@ -440,7 +435,7 @@ func (c Container) PortsText() string {
 }
 
 func (c Container) Notes() string {
-	return show.Join(", ", show.If(c.Replaced, "replaced"), show.If(c.FailedCheck && c.State == parse.StateExited, "failed its health check"),
+	return show.Join(", ", show.If(c.HasDatabaseAtRisk(), DatabaseAtRisk), show.If(c.Replaced, "replaced"), show.If(c.FailedCheck && c.State == parse.StateExited, "failed its health check"),
 		show.If(c.OOMKilled, "OOM kill"), show.If(c.ImageStale, "old image"),
 		show.If(c.Privileged, "privileged"), show.If(c.StartError != "", "start failed: "+c.StartError))
 }

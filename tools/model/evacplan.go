@@ -211,7 +211,7 @@ func (v *EvacView) way(g Guest, runs bool, n evacNeeds, ha *parse.HAResource) (a
 	case !runs:
 		action, why = EvacOffline, []string{"it is stopped"}
 	case g.Type == "lxc":
-		action, why = EvacRestart, []string{"containers restart when they migrate"}
+		action, why = EvacRestart, []string{"LXC guests restart when they migrate"}
 	case len(n.noLive) > 0:
 		action, why = EvacOffline, n.noLive
 	case len(n.local) == 0:

@@ -54,7 +54,7 @@ func (v *EvacView) plannedSteps(guests []EvacGuest) (steps []plannedStep) {
 	}
 	steps = append(steps, moves...)
 	add("check that no VM is still running", "qm", "list")
-	last := "check that no container is still running"
+	last := "check that no LXC guest is still running"
 	if tasks := v.Running(); len(tasks) > 0 {
 		last += ", and that these tasks have finished: " + show.Few(tasks)
 	}
@@ -102,7 +102,7 @@ func (v *EvacView) moves(g EvacGuest) (steps []plannedStep) {
 	case g.Action == EvacLive:
 		add(v.Node, "", program, "migrate", vmid, g.Target, "--online")
 	case g.Action == EvacRestart:
-		add(v.Node, "restarts the container", program, "migrate", vmid, g.Target, "--restart")
+		add(v.Node, "restarts the guest", program, "migrate", vmid, g.Target, "--restart")
 	case g.Action == EvacOffline:
 		if g.Runs {
 			add(v.Node, "downtime starts here: "+g.Reason, program, "shutdown", vmid)

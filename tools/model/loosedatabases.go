@@ -62,6 +62,12 @@ func LooseDatabases(c Container, found DatabaseSearch) []LooseDatabase {
 	return show.ProblemsFirst(loose, func(db LooseDatabase) bool { return db.Volume == "" })
 }
 
+// DatabaseAtRisk is what every screen calls a [LooseDatabase].
+const DatabaseAtRisk = "database at risk"
+
+// HasDatabaseAtRisk reports whether its mounts or an earlier search show one. It may have one even if they do not.
+func (c Container) HasDatabaseAtRisk() bool { return len(LooseDatabases(c, DatabaseSearch{})) > 0 }
+
 func looseDatabasesIn(c Container, found DatabaseSearch) (loose []LooseDatabase) {
 	mounts := c.Told.Mounts
 	isMounted := func(file string) bool {

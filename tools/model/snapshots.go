@@ -180,7 +180,7 @@ func storageLacks(kind string, c parse.StorageConfig, d parse.GuestDisk) string 
 	case slices.Contains([]string{"iscsi", "iscsidirect", "lvm"}, c.Type):
 		return where + " does not support snapshots"
 	case files && kind == "lxc":
-		return where + " does not support container snapshots"
+		return where + " does not support LXC guest snapshots"
 	case files && format != "qcow2" && format != "qed" && format != "":
 		return fmt.Sprintf("%s does not support snapshots of a %s image", where, show.ID(format))
 	}

@@ -163,6 +163,11 @@ func StackOf(rows []Container, project string) ComposeStack {
 		r.Services[i].waits(at)
 	}
 	r.State = r.state()
+	for _, s := range r.Services {
+		for i := range s.Containers {
+			s.Containers[i].IsFinishedJob = project != "" && s.State == StackFinished
+		}
+	}
 	return r
 }
 

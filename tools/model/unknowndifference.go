@@ -55,7 +55,7 @@ func (c UnknownCause) Reason(file string) string {
 	case UnknownWithoutEnv:
 		return "no env file sets the variables of " + file + ", so .env is missing or a shell has set them"
 	case UnknownOutsideSearch:
-		return file + " is not named like a YAML or env file, or the search does not accept its path, which may have only letters, digits and ._-"
+		return "the search did not reach " + file + "; it takes only YAML and env files with paths of letters, digits and ._-"
 	case UnknownBehindStop:
 		return "an input is behind " + file + ", a share, mount or symlink that the search does not enter"
 	case UnknownByInputs:

@@ -23,6 +23,8 @@ func abbreviate(column, cell string, width int) string {
 		return abbreviateImage(cell, width)
 	case column == "version":
 		return cutEnd(withoutVariant(cell), width)
+	case column == "state" && exitCode.MatchString(cell):
+		return cutEnd(exitCode.ReplaceAllString(cell, ""), width)
 	case column == "url":
 		return cutEnd(withoutScheme(cell), width)
 	case column == "ports", column == "mappings":

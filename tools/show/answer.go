@@ -32,7 +32,7 @@ var Codes = []struct {
 	Means string
 }{
 	{InvalidArgument, "An argument is invalid; the message says what is expected."},
-	{NotFound, "There is no such guest, node, storage or project."},
+	{NotFound, "There is no such guest, node, storage or stack."},
 	{Ambiguous, "The name has several matches; the hint says how to choose one."},
 	{Refused, "The allowlist or the allow setting does not permit the command. It was not run."},
 	{HostUnreachable, "The host is down, or there is no network path to it."},

@@ -31,7 +31,7 @@ func (t Terminal) Paint(c Colour, s string) string {
 // well has none.
 func tone(cell string) Colour {
 	switch exitCode.ReplaceAllString(cell, "") {
-	case "critical", "failed", "never", "offline", "down", "unhealthy", "restarting":
+	case "critical", "failed", "offline", "down", "unhealthy", "restarting":
 		return Red
 	case "warning", "stale", "warnings", "unknown", "incomplete":
 		return Yellow
@@ -46,7 +46,7 @@ func tone(cell string) Colour {
 
 var (
 	exitCode     = regexp.MustCompile(` \(\d+\)$`)
-	problemCount = regexp.MustCompile(`^[1-9]\d* problems?$`)
+	problemCount = regexp.MustCompile(`(^|, )[1-9]\d* problems?$`)
 )
 
 // markedTone is the colour of a cell that a table may have marked. A word that is red elsewhere stays red.

@@ -134,8 +134,8 @@ func mask(s string) string {
 var (
 	// secretOptions are --password VALUE, --db-password VALUE and the like.
 	secretOptions = regexp.MustCompile(`(?i)([\w.+-]*-(?:password|passwd|pass|secret|token|api-?key|auth-?key))[ =]+[^\s]+`)
-	// nameInProse is their look-alike: a name such as base-passwd before a verb or a version.
-	nameInProse = regexp.MustCompile(`^\w[\w.+-]* (?:was|went|is|has|(?:\d+:)?\d+(?:\.\d+)+(?:(?:[+~-]|build|ubuntu)[a-z\d.+~-]*)?)$`)
+	// nameInProse is their look-alike: a name such as base-passwd before a verb, its place or a version.
+	nameInProse = regexp.MustCompile(`^\w[\w.+-]* (?:was|went|is|has|in|on|(?:\d+:)?\d+(?:\.\d+)+(?:(?:[+~-]|build|ubuntu)[a-z\d.+~-]*)?)$`)
 )
 
 func secretOption(s string) string {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"net/netip"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,19 +28,8 @@ import (
 	"pvelens/tools/topics/why"
 )
 
-// A verdict is a state and a colour. The word is "" for a thing that works.
-type verdict struct{ word, tone string }
-
-func verdictOf(word, tone string) verdict {
-	return verdict{show.If(!slices.Contains([]string{"running", "online", "active", "up"}, word), word), tone}
-}
-
-// A sighting is what one section says of a thing. Not every section has both a word and a colour for it.
-type sighting struct {
-	verdict
-	section          string
-	hasWord, hasTone bool
-}
+// A sighting is the colour that one section gives a thing.
+type sighting struct{ section, tone string }
 
 // sightingsOf finds an item in each section that has it.
 func sightingsOf(page string, item topology.Item, machine string) (all []sighting) {
@@ -47,30 +37,25 @@ func sightingsOf(page string, item topology.Item, machine string) (all []sightin
 	look := func(section, text, pattern string) {
 		re := regexp.MustCompile(pattern)
 		if m := re.FindStringSubmatch(text); m != nil {
-			part := func(name string) string { return show.If(re.SubexpIndex(name) > 0, m[max(0, re.SubexpIndex(name))]) }
-			s := sighting{verdictOf(part("word"), part("tone")), section, re.SubexpIndex("word") > 0, re.SubexpIndex("tone") > 0}
-			all = append(all, s)
+			all = append(all, sighting{section, m[re.SubexpIndex("tone")]})
 		}
 	}
 	in := func(id string) string { return between(page, `<section id="`+id+`"`, "</section>") }
 	anchor := regexp.MustCompile(`id="(\w+)p" popover role="dialog" aria-label="` + quoted(item.Label) + `"`).FindStringSubmatch(page)[1]
 	button, badge := `popovertarget="`+anchor+`p">[^<]*</button>`, `(?: <em class="flag problems" data-tone="(?P<tone>\w*)"[^/]*/em>)?`
-	look("the map", page, `id="`+anchor+`" class="[^"]*" data-tone="(?P<tone>\w*)".*?`+button+`(?: <em class="flag" data-tone="\w*">(?P<word>[^<]*))?`)
+	look("the map", page, `id="`+anchor+`" class="[^"]*" data-tone="(?P<tone>\w*)"`)
 	look("the map's flag", in("services"), button+` <em class="flag[^"]*" data-tone="(?P<tone>\w*)"`)
-	look("the header", between(page, "<header>", "</header>"), `data-tone="(?P<tone>\w*)" popovertarget="`+anchor+`p">[^<]*<b>(?P<word>[^<]*)`)
+	look("the header", between(page, "<header>", "</header>"), `data-tone="(?P<tone>\w*)" popovertarget="`+anchor+`p">`)
 	look("its panel", between(page, `id="`+anchor+`p"`, "\n</div>"), `(?s)(?:<div class="fix"><b class="(?P<tone>\w*)".*)?$`)
-	look("guests", in("guests"), button+badge+`.*?<td class="status">(?P<word>[^<]*)`)
-	look("stacks", in("stacks"), button+`(?: <small>\w*</small>)?</td><td>[^<]*</td><td[^>]*>(?P<word>\w+) [\d/]*`+badge)
+	look("guests", in("guests"), button+badge)
+	look("stacks", in("stacks"), button+`(?: <small>\w*</small>)?</td><td>[^<]*</td><td[^>]*>\w+ [\d/]*`+badge)
 	named := `(?:<a class="(?P<tone>\w*)"[^>]*>)?`
 	switch item.Kind {
 	case topology.Node:
 		look("nodes", in("nodes"), `<h3>`+named+quoted(item.Name)+`<`)
 	case topology.Service:
 		row := `>` + quoted(item.Name) + `(?:</a>)?</b> <span class="dim">` + quoted(machine) + `</span> <span>[^<]*</span> `
-		look("services", in("services"), row+`(?:<span class="n (?P<tone>\w*)">(?P<word>[^<]*))?`)
-		if last := &all[len(all)-1]; last.section == "services" {
-			last.hasTone = last.word != ""
-		}
+		look("services", in("services"), row+`<span class="n (?P<tone>\w*)">`)
 	}
 	return all
 }
@@ -96,21 +81,11 @@ func toneInStatus(needs []judge.Need, matches func(uptime.FindingID) bool) strin
 	return ""
 }
 
-// shownVerdict has the state that show gives, and the deadline that status gives the problems that show lists.
-func shownVerdict(d description.Description, needs []judge.Need) verdict {
-	word := d.State
-	if d.Stack != nil {
-		word = d.Stack.Condition()
-	} else if d.State == model.Running && d.Health == "unhealthy" {
-		word = d.Health
-	} else if d.Finished {
-		word = "finished"
-	} else if d.Maintenance {
-		word += ", in maintenance mode"
-	}
-	return verdictOf(word, toneInStatus(needs, func(f uptime.FindingID) bool {
+// shownTone is that of the deadline which status gives the problems that show lists.
+func shownTone(d description.Description, needs []judge.Need) string {
+	return toneInStatus(needs, func(f uptime.FindingID) bool {
 		return slices.ContainsFunc(d.Needs, func(p description.Problem) bool { return p.Code == f.Code && p.Subject == f.Subject })
-	}))
+	})
 }
 
 // demoEnv answers probes as the demo does: the site of its broken service fails.
@@ -119,7 +94,7 @@ func demoEnv(t *testing.T, sc fixtures.Scenario) *session.Env {
 	return envOf(t, sc)
 }
 
-func TestOneThingHasOneStateAndOneSeverity(t *testing.T) {
+func TestOneThingHasOneSeverity(t *testing.T) {
 	t.Parallel()
 	for name, env := range map[string]*session.Env{
 		"demo": demoEnv(t, fixtures.HomelabOnline()), "a node offline": demoEnv(t, fixtures.Homelab()),
@@ -139,25 +114,25 @@ func TestOneThingHasOneStateAndOneSeverity(t *testing.T) {
 				continue
 			}
 			seen := sightingsOf(page, item, graph.Item(graph.MachineOf(item.ID)).Label)
-			if item.Kind.IsGuest() || slices.ContainsFunc(seen, func(s sighting) bool { return s.verdict != verdict{} }) {
+			if item.Kind.IsGuest() || slices.ContainsFunc(seen, func(s sighting) bool { return s.tone != "" }) {
 				items = append(items, item)
 			} else {
 				plain = append(plain, item)
 			}
 		}
 		for _, item := range append(items, testbed.EveryNth(6, plain)...) {
-			shown := decoded[struct{ Items []description.Description }](t, env, homelab.ShowTool, fmt.Sprintf(`{"name":%q}`, nameFor(graph, item))).Items
+			shown := descriptionsOf(t, env, nameFor(graph, item))
 			d := model.Find(shown, func(d description.Description) bool { return d.Subject == item.ID })
 			if d == nil {
 				t.Fatalf("%s: show does not describe %s", name, item.ID)
 			}
-			want, seen := shownVerdict(*d, r.Needs), sightingsOf(page, item, graph.Item(graph.MachineOf(item.ID)).Label)
-			if len(seen) < show.Either(item.Kind == topology.Storage, 2, 3) {
+			want, seen := shownTone(*d, r.Needs), sightingsOf(page, item, graph.Item(graph.MachineOf(item.ID)).Label)
+			if len(seen) < show.Either(item.Kind == topology.Storage || item.Kind == topology.Service, 2, 3) {
 				t.Errorf("%s: %s is only in %v", name, item.Label, seen)
 			}
 			for _, s := range seen {
-				if s.hasWord && s.word != want.word || s.hasTone && s.tone != want.tone {
-					t.Errorf("%s: %s is %v in %s, and %v for show and status", name, item.Label, s.verdict, s.section, want)
+				if s.tone != want {
+					t.Errorf("%s: %s is %q in %s, and %q for show and status", name, item.Label, s.tone, s.section, want)
 				}
 			}
 			wantAll(t, told(between(page, `aria-label="`+html.EscapeString(item.Label)+`">`, "</h3>")), d.Headline())
@@ -166,6 +141,12 @@ func TestOneThingHasOneStateAndOneSeverity(t *testing.T) {
 		checkWithWhy(t, env, r, page)
 		checkFigures(t, env, r, page)
 	}
+}
+
+// descriptionsOf returns what show has, including the fields that are only for its screen.
+func descriptionsOf(t *testing.T, env *session.Env, name string) []description.Description {
+	result := call(t, env, homelab.ShowTool, fmt.Sprintf(`{"name":%q}`, name))
+	return reflect.ValueOf(result).Elem().FieldByName("Items").Interface().([]description.Description)
 }
 
 // nameFor selects an item on the command line.

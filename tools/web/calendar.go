@@ -56,7 +56,7 @@ type word struct{ Text, Class string }
 // Last says when the newest backup was made, and how bad that is.
 func (v *view) Last(g model.BackupCalendar) word {
 	isMoot := g.Verdict == model.Unknown || g.OptedOut || g.Idle
-	return word{g.Last(), cmp.Or(string(v.needOfBackups(g).Tone()), show.If(isMoot, "dim"))}
+	return word{g.LastText(), cmp.Or(string(v.needOfBackups(g).Tone()), show.If(isMoot, "dim"))}
 }
 
 // shapes are how a day is drawn, from the left edge of its ten units, and what it is

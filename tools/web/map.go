@@ -74,6 +74,7 @@ func newLabMap(v *view) *labMap {
 	m.addPortLinks(v.Services)
 	m.describe(v)
 	m.addStacks(v.Report.Stacks)
+	m.addContainerData(v.Apps)
 	uninspected := overview.UninspectedNote(len(show.Only(model.Items, func(item topology.Item) bool { return item.NotInspected != "" })))
 	for i, t := range m.tiles {
 		t.uninspected = uninspected

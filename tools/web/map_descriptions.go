@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/apps"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
@@ -62,7 +63,7 @@ func (m *labMap) addStacks(stacks []judge.ReportStack) {
 			m.Stacks = append(m.Stacks, stackRow{ReportStack: &stacks[i]})
 			continue
 		}
-		t.Stack, m.Stacks = &stacks[i], append(m.Stacks, stackRow{&stacks[i], t})
+		t.Stack, t.Data, m.Stacks = &stacks[i], stack.Protection, append(m.Stacks, stackRow{&stacks[i], t})
 		for _, row := range stack.Services {
 			if member := slices.IndexFunc(t.Workloads, func(w *tile) bool { return w.Name == row.Container }); member >= 0 {
 				t.Workloads[member].member = row
@@ -71,6 +72,15 @@ func (m *labMap) addStacks(stacks []judge.ReportStack) {
 	}
 	putFirst(m.Stacks, func(row stackRow) bool { return !row.IsRemoved() })
 	putFirst(m.Stacks, stackRow.IsAmiss)
+}
+
+// addContainerData is for the containers outside stacks, each of which is an application.
+func (m *labMap) addContainerData(all []apps.App) {
+	for _, a := range show.Only(all, func(a apps.App) bool { return a.Kind == apps.Container }) {
+		if item := m.serviceOf(topology.ID(a.Subject("")), a.Name, ""); item != nil && m.tileOf[item.ID].ID == item.ID {
+			m.tileOf[item.ID].Data = a.Protection
+		}
+	}
 }
 
 type panelText struct {
@@ -115,7 +125,7 @@ func (d *describer) inLocalTime(text string) string {
 
 // stacksHeading is the first line of `pvelens stacks`.
 func stacksHeading(rows []stackRow) string {
-	states := description.TallyStacks(show.Each(rows, stackRow.Condition))
+	states := description.TallyStacks(show.Each(rows, func(row stackRow) description.Stack { return row.Stack }))
 	files := model.TallyAgreement(show.Each(rows, func(row stackRow) model.FileVerdict { return row.FileVerdict }))
 	return show.Join(". ", strings.TrimSuffix(states, "."), strings.TrimSuffix(files, "."))
 }

@@ -73,11 +73,12 @@ func detailed(r *judge.Report) *judge.Report {
 	graph := r.Topology.Graph()
 	r.Details = show.Each(r.Topology.Items, func(item topology.Item) *description.Details {
 		d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(item.State), Volumes: []string{item.Detail}}
+		d.Condition = item.Shown()
 		if item.ManualStart {
 			d.OnBoot = new(false)
 		}
 		if item.Kind == topology.Stack {
-			d.Stack = &description.Stack{Name: item.Name, State: "running", Running: 1, Containers: 1, Ports: []string{item.Address}, Directory: item.Detail}
+			d.Stack = &description.Stack{Name: item.Name, State: "running", Condition: model.ConditionOf("running"), Running: 1, Containers: 1, Ports: []string{item.Address}, Directory: item.Detail}
 			row := judge.ReportStack{Stack: *d.Stack, Where: model.Where{Guest: graph.Item(item.Parent).VMID, GuestName: graph.Item(item.Parent).Name}}
 			for _, member := range graph.Children(item.ID) {
 				row.Services = append(row.Services, judge.ServiceRow{Name: member.Name, Container: member.Name, State: string(member.State), Image: member.Detail})

@@ -242,7 +242,7 @@ func TestMapShowsFreeSpaceGuessesAndStrandedGuests(t *testing.T) {
 	}
 	r.Topology.Dependencies = []topology.Dependency{{Client: "app", Server: "db", Role: topology.Database, Source: topology.Inferred}}
 	text := strings.Join(strings.Fields(told(written(t, detailed(r)))), " ")
-	for _, want := range []string{"47% · 48 GiB free", "lost unknown CT 101", "does not start at boot", "app 10.0.0.225", "possible database, inferred"} {
+	for _, want := range []string{"47% · 48 GiB free", "lost state unknown CT 101", "does not start at boot", "app 10.0.0.225", "possible database, inferred"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in %s", want, text)
 		}

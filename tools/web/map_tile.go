@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/judge"
+	"pvelens/tools/model/protection"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -35,6 +36,8 @@ type tile struct {
 	// Stack is set for a stack, and member for a container in one.
 	Stack  *judge.ReportStack
 	member judge.ServiceRow
+	// Data is set for a stack, and for a container outside one.
+	Data protection.Protection
 
 	parent *tile
 	graph  *topology.Graph

@@ -10,6 +10,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/recordings"
 	"pvelens/tools/judge"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ import (
 func usualPages(t *testing.T) map[string]fixtures.Scenario {
 	return map[string]fixtures.Scenario{
 		"usual":    scenarios.Cluster(t, "usual-homelab"),
-		"replicas": recorded(t, "testdata/replicas-and-one-offs.txt.gz"),
+		"replicas": recordings.Open(t, "replicas-and-one-offs"),
 		"demo":     fixtures.HomelabOnline(),
 	}
 }

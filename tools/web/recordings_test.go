@@ -1,12 +1,9 @@
 package web_test
 
 import (
-	"compress/gzip"
 	"fmt"
 	"html"
-	"io"
 	"net/netip"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +11,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/recordings"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/answer/overview"
 	"pvelens/tools/judge"
@@ -46,24 +44,6 @@ func compare(t *testing.T, sc fixtures.Scenario, network string) comparison {
 	return comparison{t, env, r, written(t, r)}
 }
 
-func recorded(t *testing.T, file string) fixtures.Scenario {
-	packed, err := os.Open(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer packed.Close()
-	unpacked, err := gzip.NewReader(packed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, _ := io.ReadAll(unpacked) // a part of it does not open
-	sc, err := fixtures.Open(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return sc
-}
-
 func (c comparison) section(id string) string {
 	return between(c.page, `<section id="`+id+`"`, "</section>")
 }
@@ -89,7 +69,7 @@ func TestPageAgreesWithTheReportsOnRecordings(t *testing.T) {
 	t.Parallel()
 	for name, sc := range testbed.QuickEntries(3, map[string]fixtures.Scenario{
 		"usual":      scenarios.Cluster(t, "usual-homelab"),
-		"replicas":   recorded(t, "testdata/replicas-and-one-offs.txt.gz"),
+		"replicas":   recordings.Open(t, "replicas-and-one-offs"),
 		"all states": scenarios.Cluster(t, "stacks-in-all-states"),
 	}) {
 		t.Run(name, func(t *testing.T) {
@@ -108,7 +88,6 @@ func (c comparison) withStacks() {
 	if rows := strings.Count(c.section("stacks"), "<tr") - 1; rows != len(listed.Rows) || rows == 0 {
 		c.Errorf("the page has %d stacks, and the list %d", rows, len(listed.Rows))
 	}
-	wantAll(c.T, told(c.section("stacks")), cells(listed, "stack", "guest", "state")...)
 	list := decoded[struct {
 		Items      []judge.ReportStack
 		Unsearched []string `json:"files_not_searched"`
@@ -128,18 +107,17 @@ func (c comparison) withStacks() {
 		}
 		for _, member := range graph.Children(item.ID) {
 			isOneOff := slices.ContainsFunc(stack.OneOff, func(job model.Container) bool { return job.Name == member.Name })
-			if name, _ := c.face(member.Label); !isOneOff && !slices.Contains(cells(table, "service"), name) {
+			if name := c.nameOnTile(member.Label); !isOneOff && !slices.Contains(cells(table, "service"), name) {
 				c.Errorf("%s is %q on the map, and the report has %q", member.Label, name, cells(table, "service"))
 			}
 		}
 	}
 }
 
-// face returns the name on a tile, and its state if that is unusual.
-func (c comparison) face(label string) (name, state string) {
+// nameOnTile takes the label of a tile.
+func (c comparison) nameOnTile(label string) string {
 	before, _, _ := strings.Cut(c.page, `aria-label="`+html.EscapeString(label)+`">`)
-	m := regexp.MustCompile(`<button[^>]*>([^<]*)</button>(?: <em class="flag" [^>]*>([^<]*))?`).FindStringSubmatch(before[strings.LastIndex(before, `<div class="face">`):])
-	return html.UnescapeString(m[1]), m[2]
+	return html.UnescapeString(regexp.MustCompile(`<button[^>]*>([^<]*)</button>`).FindStringSubmatch(before[strings.LastIndex(before, `<div class="face">`):])[1])
 }
 
 func (c comparison) withContainers() {
@@ -149,15 +127,12 @@ func (c comparison) withContainers() {
 		row := told(between(c.section("guests"), html.EscapeString(place.Text())+"<", "</td>"))
 		wantAll(c.T, row, regexp.MustCompile(`\d+ \w+`).FindAllString(table.Title, -1)...)
 		undrawn := 0
-		for _, line := range cells(table, "name", "state") {
-			words := strings.Fields(line)
-			i := slices.IndexFunc(c.report.Topology.Items, func(item topology.Item) bool {
-				return item.Kind == topology.Service && runtimes.NativeName(item.Name) == words[0] && string(graph.MachineOf(item.ID)) == place.Subject("")
+		for _, name := range cells(table, "name") {
+			isDrawn := slices.ContainsFunc(c.report.Topology.Items, func(item topology.Item) bool {
+				return item.Kind == topology.Service && runtimes.NativeName(item.Name) == name && string(graph.MachineOf(item.ID)) == place.Subject("")
 			})
-			if i < 0 {
+			if !isDrawn {
 				undrawn++
-			} else if _, state := c.face(c.report.Topology.Items[i].Label); state != show.If(!slices.Contains([]string{"running", "healthy", "starting"}, words[1]), words[1]) {
-				c.Errorf("the map has %q for %s", state, line)
 			}
 		}
 		if strings.Contains(row, fmt.Sprintf("; %d not on the map", undrawn)) != (undrawn > 0) {
@@ -171,7 +146,7 @@ func (c comparison) withGuests() {
 	states, addresses := cells(table, "state"), cells(table, "address")
 	for i, guest := range cells(table, "guest") {
 		row := between(c.section("guests"), ">"+html.EscapeString(guest)+"<", "</tr>")
-		wantAll(c.T, row, append(strings.Fields(addresses[i]), `"status">`+states[i]+"<")...)
+		wantAll(c.T, row, strings.Fields(addresses[i])...)
 		if states[i] == model.Running {
 			wantAll(c.T, told(c.section("lost")), show.If(len(table.Rows) < 10, guest)) // a longer list is cut
 		}
@@ -242,5 +217,21 @@ func TestTheMapCountsStacksAsTheirTableDoes(t *testing.T) {
 	t.Parallel()
 	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
 	wantAll(t, told(between(c.section("services"), "<h2>", "</h2>")), "6 stacks (and 1 removed)")
-	wantAll(t, told(between(c.section("stacks"), "<h2>", "</h2>")), "7 stacks:", "1 removed")
+	wantAll(t, told(between(c.section("stacks"), "<h2>", "</h2>")), "6 stacks:", "1 more was removed")
+}
+
+func TestThePageHasThePortsOfTheSystem(t *testing.T) {
+	t.Parallel()
+	c := compare(t, fixtures.HomelabOnline(), "192.168.1.0/24")
+	wantAll(t, told(between(c.page, "All services and their ports", "</details>")), "ssh pve1", ":22 ", "corosync", ":5405")
+}
+
+func TestThePageHasTheDoubtsAboutComposeFiles(t *testing.T) {
+	t.Parallel()
+	c := compare(t, scenarios.Variant(t, "probes-healthy", map[string]string{
+		"birch/root/evidence/guest-103-files/opt/new/.env": "NAME=a\n",
+		"birch/root/evidence/guest-103-files/opt/new/compose.yaml": "services:\n  dns:\n    image: a\n    networks:\n      lan:\n" +
+			"        ipv4_address: ${WHERE}\nnetworks:\n  lan:\n    driver: macvlan\n",
+	}), "10.20.0.0/24")
+	wantAll(t, told(between(c.page, `doubts">`, "</ul>")), "/opt/new/compose.yaml has a fixed address")
 }

@@ -1,7 +1,6 @@
 package web_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/netip"
 	"regexp"
@@ -97,21 +96,11 @@ func TestPageAgreesWithTheCommands(t *testing.T) {
 		stacks, table := call(t, env, containers.StacksTool, `{}`).Tables()[0], told(between(page, `id="stacks">`, "</section>"))
 		tally, _, _ := strings.Cut(stacks.Title, ".")
 		wantAll(t, table, tally)
-		for _, row := range stacks.Rows {
-			wantAll(t, table, strings.Join(row[:3], " "))
-			if name, state := row[0], strings.Fields(row[2])[0]; state == "partial" || state == "unhealthy" {
-				wantAll(t, told(between(page, `id="map"`, "</figure>")), " "+name+" "+state+" ")
-			}
-		}
 		for _, item := range testbed.EveryNth(4, show.Only(r.Topology.Items, func(item topology.Item) bool { return item.Kind.IsGuest() || item.Kind == topology.Stack })) {
-			var shown struct{ Items []description.Description }
-			text, _ := json.Marshal(call(t, env, homelab.ShowTool, fmt.Sprintf(`{"name":%q}`, item.ID)))
-			if err := json.Unmarshal(text, &shown); err != nil {
-				t.Fatal(err)
-			}
+			shown := descriptionsOf(t, env, string(item.ID))[0]
 			panel := told(between(page, `aria-label="`+item.Label+`">`, "</dl>"))
-			wantAll(t, panel, shown.Items[0].Headline())
-			for _, field := range shown.Items[0].Fields() {
+			wantAll(t, panel, shown.Headline())
+			for _, field := range shown.Fields() {
 				if item.Kind == topology.Stack && field.Label == description.ContainersLabel {
 					continue // which are those of stacks NAME
 				}

@@ -17,7 +17,7 @@ func (v *view) StandingOf(row servicelist.Row) standing {
 	if item := v.Map.serviceOf(topology.ID(row.Subject), row.Name, string(row.Kind)); item != nil {
 		return v.Map.standings[item.ID]
 	}
-	return standing{Word: row.Condition(), IsUnusual: row.Down() || row.Unhealthy}
+	return standingOf(row.Condition)
 }
 
 // containerCountsOf counts each machine's containers as `pvelens containers` does, and names those that do not work.

@@ -41,7 +41,9 @@ func (s standing) Need() *need {
 
 func (s standing) Tone() tone { return s.Need().Tone() }
 
-var workingStates = []string{model.Running, string(topology.Up), "online", model.StorageActive}
+func standingOf(c model.Condition) standing {
+	return standing{Word: c.Phrase(), IsUnusual: c.Warning() != ""}
+}
 
 // standingsOf has an entry for each item of the map.
 func standingsOf(v *view) map[topology.ID]standing {
@@ -54,12 +56,9 @@ func standingsOf(v *view) map[topology.ID]standing {
 		}
 	}
 	all := map[topology.ID]standing{}
-	for i, item := range v.Topology.Items {
-		s := standing{Word: string(item.State), Concerns: v.needsNumbered(numbers[item.ID])}
-		if len(v.Details) == len(v.Topology.Items) && item.State != "" {
-			s.Word = v.Details[i].Condition()
-		}
-		s.IsUnusual = s.Word != "" && !slices.Contains(workingStates, s.Word)
+	for _, item := range v.Topology.Items {
+		s := standingOf(item.Shown())
+		s.Concerns = v.needsNumbered(numbers[item.ID])
 		all[item.ID] = s
 	}
 	return all

@@ -15,7 +15,6 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/apps"
-	"pvelens/tools/model/description"
 	"pvelens/tools/model/protection"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
@@ -30,7 +29,7 @@ type AppSources struct {
 	// Hosts have their sites, and the reach of their ports.
 	Hosts        []services.Host
 	Backups      func(*inventory.Cluster) judge.BackupReport
-	ImageVersion func(model.Container) (string, apps.VersionSource)
+	ImageVersion func(model.Container) model.ImageVersion
 }
 
 // Apps returns the applications of all guests and Docker hosts by name, and the findings about their databases.
@@ -115,6 +114,7 @@ func (m *appMachine) addAll(natives []apps.Native) {
 }
 
 func (m *appMachine) addWithOwnData(app apps.App) {
+	app.Condition = model.ConditionOf(app.State)
 	app.Where, app.InBackup = m.place.Place.Where, protection.MaybeBackedUp
 	for _, data := range m.ownData(app.Name) {
 		app.AddData(data.Path, data.MountBackup, "")
@@ -126,28 +126,33 @@ func (m *appMachine) addContainers(kind apps.Kind, name string, items []*topolog
 	containers := m.builder.containersOf(items)
 	all := show.Each(items, func(item *topology.Item) services.Service { return *m.builder.services[item.ID] })
 	members := m.MainFirst(name, all)
-	app := apps.App{Name: name, Kind: kind, Where: m.place.Place.Where, State: string(members[0].State)}
+	app := apps.App{Name: name, Kind: kind, Where: m.place.Place.Where, State: string(members[0].State), Condition: members[0].Condition()}
 	if kind == apps.Stack {
-		app.State = description.StackOf(name, containers).Condition()
-	} else if items[0].State == topology.Degraded {
+		stack := model.StackOf(containers, name)
+		app.State, app.Condition = stack.State, stack.Condition()
+	}
+	if app.Condition.Word() == parse.HealthUnhealthy {
 		app.State = parse.HealthUnhealthy
 	}
 	app.PartNames = slices.Concat(show.Each(all, apps.NamesOf)...)
 	if apps.HasRival(name, members) {
 		app.Main = cmp.Or(members[0].Container.Service, members[0].Name)
 	}
-	app.Version, app.VersionSource = m.from.ImageVersion(*members[0].Container)
+	app.SetVersion(m.from.ImageVersion(*members[0].Container))
 	m.SetAddress(&app, apps.Front(members))
-	others := show.Only(members[1:], func(s services.Service) bool { return m.URL(s) != "" && m.URL(s) != app.URL && !s.IsWebServer() })
+	others := show.Only(members[1:], func(s services.Service) bool {
+		url := m.WebAddressOf(s).URL()
+		return url != "" && url != app.URL && !s.IsWebServer()
+	})
 	isOpened := map[string]bool{members[0].Container.ID: true}
 	for _, s := range others {
 		isOpened[s.Container.ID] = true
 	}
 	for _, s := range others {
-		version, _ := m.from.ImageVersion(*s.Container)
 		withHelpers := show.Only(containers, func(c model.Container) bool { return c.ID == s.Container.ID || !isOpened[c.ID] })
 		app.Others = append(app.Others, apps.Part{
-			Name: cmp.Or(s.Container.Service, s.Name), State: string(s.State), Version: version, URL: m.URL(s), Protection: m.protectionOf(withHelpers),
+			Name: cmp.Or(s.Container.Service, s.Name), State: string(s.State), Condition: s.Condition(),
+			Version: m.from.ImageVersion(*s.Container).Text(), URL: m.WebAddressOf(s).URL(), Protection: m.protectionOf(withHelpers),
 		})
 	}
 	for _, c := range containers {

@@ -53,13 +53,3 @@ func (b *builder) backupLocations(p *inventory.Place, backup *model.GuestBackup)
 	}
 	return show.Join(", also ", names...)
 }
-
-func backupText(backup *model.GuestBackup, locations string) string {
-	text := backup.Verdict
-	if backup.NewestAgeS != nil {
-		text += ", " + show.Ago(*backup.NewestAgeS)
-	}
-	leftOut := show.If(backup.NewestAgeS != nil && len(backup.ExcludedVolumes) > 0, show.Many(len(backup.ExcludedVolumes), "volume")+" left out")
-	return show.Join(", ", show.Join(" ", text, locations), leftOut,
-		show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == model.NotCovered, "no job"))
-}

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
+	"pvelens/tools/model/uptime"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
 )
@@ -19,12 +20,13 @@ type builder struct {
 	scan    *scan.Result
 	hosts   []services.Host
 
-	items        []*topology.Item
-	byID         map[topology.ID]*topology.Item
-	services     map[topology.ID]*services.Service
-	serviceIDs   map[serviceKey]topology.ID
-	dependencies []topology.Dependency
-	linked       map[link]bool
+	items           []*topology.Item
+	byID            map[topology.ID]*topology.Item
+	services        map[topology.ID]*services.Service
+	serviceIDs      map[serviceKey]topology.ID
+	onlyContainerOf map[uptime.FindingID]string
+	dependencies    []topology.Dependency
+	linked          map[link]bool
 	// routed holds the connections of proxies that their routes account for.
 	routed map[link]bool
 }
@@ -68,7 +70,7 @@ func newBuilder(s *session.Session, result *scan.Result, hosts []services.Host) 
 	b := &builder{
 		session: s.ForCheck().Isolated(), scan: result, hosts: hosts,
 		byID: map[topology.ID]*topology.Item{}, services: map[topology.ID]*services.Service{}, linked: map[link]bool{}, routed: map[link]bool{},
-		serviceIDs: map[serviceKey]topology.ID{},
+		serviceIDs: map[serviceKey]topology.ID{}, onlyContainerOf: containersByFinding(result.Findings),
 	}
 	for _, h := range hosts {
 		b.addMachine(h)

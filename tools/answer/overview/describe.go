@@ -90,7 +90,7 @@ func (v *view) report() *Report {
 		case !v.shown[item.ID]:
 		case item.Kind == topology.Device && item.State == "" && item.Address == "" && v.Children(item.ID) == nil: // its clients name it
 		case item.Kind == topology.Storage && (v.depth < byNode || item.Parent == "" || v.hasOneNode):
-			r.Storages = append(r.Storages, storage{item.Name, v.nodeOf(item), item.Detail, item.State, spaceOf(item), item.Problems})
+			r.Storages = append(r.Storages, storage{item.Name, v.nodeOf(item), item.Detail, item.State, spaceOf(item), item.Problems, item.Shown()})
 		case isMachine(item) && (v.depth < byNode || item.Parent == ""):
 			r.Machines = append(r.Machines, v.machine(item))
 		}
@@ -183,7 +183,7 @@ func (v *view) contents(id topology.ID, kind topology.Kind) []*topology.Item {
 func (v *view) machine(item *topology.Item) machine {
 	m := machine{
 		Name: item.Label, Node: v.nodeOf(item), State: item.State, Address: item.Address, Size: sizeOf(item),
-		Networks: item.Networks, Backup: item.Backup, Problems: v.problemsOf(v.Subtree(item.ID)),
+		Networks: item.Networks, Backup: item.Backup, Problems: v.problemsOf(v.Subtree(item.ID)), condition: item.Shown(),
 	}
 	if item.ManualStart {
 		m.OnBoot = new(false)
@@ -211,7 +211,7 @@ func (v *view) machine(item *topology.Item) machine {
 	}
 	m.Sites, m.Services = v.sites(item.ID), v.services(item.ID)
 	for _, s := range v.contents(item.ID, topology.Stack) {
-		m.Stacks = append(m.Stacks, stack{s.Name, s.Runtime, v.services(s.ID)})
+		m.Stacks = append(m.Stacks, stack{s.Name, s.Runtime, v.services(s.ID), s.Shown()})
 	}
 	return m
 }
@@ -234,7 +234,7 @@ func (v *view) services(parent topology.ID) []service {
 		ports := s.Ports[:min(len(s.Ports), mostPorts)]
 		udp := s.UDPPorts[:min(len(s.UDPPorts), mostPorts-len(ports))]
 		return service{
-			Name: s.Name, Runtime: s.Runtime, Address: s.Address, State: unusual(s.State),
+			Name: s.Name, Runtime: s.Runtime, Address: s.Address, State: unusual(s.State), condition: s.Shown(),
 			Ports: ports, UDPPorts: udp, MorePorts: len(s.Ports) + len(s.UDPPorts) - len(ports) - len(udp),
 			Image: show.If(v.Detailed || v.subject != nil, s.Detail), Sites: v.sites(s.ID), Needs: v.stackNeeds[s.ID], MayNeed: v.stackGuesses[s.ID],
 		}

@@ -25,31 +25,29 @@ type details = map[topology.ID]*description.Details
 
 // BuildDetailed returns the model that descriptions are made from. The scan may be of a single machine,
 // so it leaves out the dependencies for which others would have to be read.
-func BuildDetailed(s *session.Session, result *scan.Result, hosts []services.Host) description.Model {
+func BuildDetailed(s *session.Session, result *scan.Result, hosts []services.Host, versionOf func(model.Container) model.ImageVersion) description.Model {
 	b := newScanBuilder(s, result, hosts)
 	gaps := &judge.Status{NotInspected: result.Record.NotInspected(nil)}
-	all := b.details(gaps)
+	all := b.details(gaps, versionOf)
 	return description.Model{Model: b.model(gaps), Details: all}
 }
 
 // BuildForPage is [Build], with the details of each item in the same order.
-func BuildForPage(s *session.Session, result *scan.Result, hosts []services.Host, status *judge.Status) (topology.Model, []*description.Details) {
+func BuildForPage(s *session.Session, result *scan.Result, hosts []services.Host, status *judge.Status,
+	versionOf func(model.Container) model.ImageVersion) (topology.Model, []*description.Details) {
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
-	all := b.details(status)
+	all := b.details(status, versionOf)
 	return b.model(status), show.Each(b.items, func(item *topology.Item) *description.Details { return all[item.ID] })
 }
 
-func (b *builder) details(status *judge.Status) details {
+func (b *builder) details(status *judge.Status, versionOf func(model.Container) model.ImageVersion) details {
 	all := details{}
 	children := maps.Collect(show.Groups(b.items, func(item *topology.Item) topology.ID { return item.Parent }))
 	for _, item := range b.items {
 		all[item.ID] = b.detailsOf(item, children[item.ID])
-	}
-	for _, stack := range show.Only(b.items, func(item *topology.Item) bool { return item.Kind == topology.Stack }) {
-		finished := model.FinishedJobs(b.containersOf(children[stack.ID]))
-		for _, member := range children[stack.ID] {
-			all[member.ID].Finished = finished[b.services[member.ID].Container.Name]
+		if s := b.services[item.ID]; s != nil && s.Container != nil {
+			all[item.ID].VersionOfImage = versionOf(*s.Container)
 		}
 	}
 	for _, c := range b.scan.Clusters {
@@ -83,6 +81,7 @@ func (b *builder) noteVacantAddresses(all details) {
 
 func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *description.Details {
 	d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(cmp.Or(item.State, topology.Unknown))}
+	d.Condition = cmp.Or(item.Shown(), model.ConditionOf(model.Unknown))
 	if item.Address != "" {
 		d.Addresses = []string{item.Address}
 	}
@@ -96,6 +95,7 @@ func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *desc
 		d.State, d.Addresses = d.Stack.State, b.addressesOfStack(item, members)
 	case topology.Service:
 		s := b.services[item.ID]
+		d.URL = item.Link
 		if d.State = string(s.State); s.State == services.Running && !s.StartedAt.IsZero() {
 			d.UptimeS = show.AgeS(b.session.Judged, s.StartedAt.Unix())
 		}
@@ -127,7 +127,7 @@ func (b *builder) addressesOfStack(stack *topology.Item, members []*topology.Ite
 
 func addContainerDetails(d *description.Details, c *model.Container) {
 	d.Kind, d.State, d.ExitCode, d.Health, d.Image = description.Container, c.State, c.ExitCode, c.Health, c.ShortImage()
-	d.Restarts, d.RestartPolicy = c.Restarts, c.RestartPolicy
+	d.Restarts, d.RestartPolicy, d.Finished = c.Restarts, c.RestartPolicy, c.IsFinishedJob
 	if published := show.Only(c.Ports, func(p model.ContainerPort) bool { return p.Published }); published != nil {
 		d.Ports = show.Each(published, model.ContainerPort.Text)
 		if c.LAN != nil {
@@ -145,9 +145,7 @@ func addContainerDetails(d *description.Details, c *model.Container) {
 func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 	for _, n := range model.Nodes(c.Of.View(b.scan.Inv)) {
 		d := all[nodeID(n.Cluster, n.Node)]
-		if d.State, d.Version = model.Unknown, c.Node(n.Node).Updates.PVEVersion; n.Online != nil {
-			d.State = show.Either(*n.Online, "online", "offline")
-		}
+		d.State, d.Version = d.Condition.Word(), c.Node(n.Node).Updates.PVEVersion
 		d.Maintenance = model.Maintenance(c.Of.Ha, n.Node)
 		d.GuestUse = model.GuestUse{
 			CPURatio: n.CPURatio, MemoryUsedBytes: n.MemoryUsedBytes, MemoryTotalBytes: n.MemoryTotalBytes,
@@ -160,7 +158,7 @@ func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 	for _, row := range c.Storages {
 		id := topology.ID(row.Subject())
 		if d := all[id]; d != nil && row.State != model.StorageElsewhere && (d.Storage == nil || row.State == model.StorageActive) {
-			d.Storage, d.State = &row, show.Either(b.byID[id].State == topology.Degraded, "partly active", row.State)
+			d.Storage, d.State = &row, show.Either(b.byID[id].State == topology.Degraded, d.Condition.Word(), row.State)
 		}
 	}
 	wasScanned := map[string]bool{}
@@ -176,7 +174,7 @@ func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 }
 
 func (b *builder) addGuestDetails(d *description.Details, p *inventory.Place, listed guestaddresses.Listing, wasScanned bool) {
-	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = show.Either(p.Template, "template", p.Status), p.GuestUse, p.HAState, p.Lock, p.Tags
+	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = d.Condition.Word(), p.GuestUse, p.HAState, p.Lock, p.Tags
 	if p.Config != nil {
 		d.GuestSetup, d.Snapshots = model.SetupOf(p.Config), len(model.SnapshotRows(*p.Config, b.session.Judged))
 		d.NICs = description.NICsOf(p.Config)

@@ -36,6 +36,7 @@ func stateOf(state services.State) topology.State {
 func (b *builder) addMachine(h services.Host) {
 	machine := b.add(topology.Item{
 		ID: topology.ID(h.Subject), Kind: topology.Kind(h.Kind), Name: cmp.Or(h.Name, h.Who), Label: h.Who, VMID: h.VMID, State: stateOf(h.State),
+		Condition: model.ConditionOf(h.State),
 	})
 	if machine.Kind.IsGuest() {
 		machine.Parent = nodeID(h.Cluster, h.Node)
@@ -47,9 +48,11 @@ func (b *builder) addMachine(h services.Host) {
 		machine.NotInspected = gap.Reason
 	}
 	if h.Kind == services.DockerHost && machine.NotInspected != "" && len(h.Services) == 0 {
-		machine.State = topology.Unknown
+		machine.State, machine.Condition = topology.Unknown, model.ConditionOf(model.Unknown)
 	}
+	first := len(b.items)
 	b.addServices(machine, h)
+	b.sumUpStacks(b.items[first:])
 }
 
 func (b *builder) describeNodes(c *scan.Cluster) {
@@ -57,6 +60,7 @@ func (b *builder) describeNodes(c *scan.Cluster) {
 		node := b.byID[nodeID(n.Cluster, n.Node)]
 		node.Cluster, node.Label, node.Address = n.Cluster, show.Node(n.Cluster, n.Node), cmp.Or(node.Address, n.Address)
 		node.CPUs, node.MemoryBytes = float64(model.ValueOr(n.CPUCount, 0)), model.ValueOr(n.MemoryTotalBytes, 0)
+		node.Condition = model.NodeCondition(n.Online, model.Maintenance(c.Of.Ha, n.Node))
 		node.UsedRatio = model.Ratio(n.MemoryUsedBytes, n.MemoryTotalBytes)
 		if model.Offline(c.Of.State, n.Node) {
 			node.State = show.Either(model.Quorate(c.Of.State), topology.Down, topology.Unknown)
@@ -99,12 +103,15 @@ func (b *builder) describeGuests(c *scan.Cluster) {
 	backups := model.Index(c.Backups.Guests, func(g *model.GuestBackup) int { return g.VMID })
 	namesStorages := hasSeveralBackupStorages(c.Backups.Guests)
 	for _, p := range b.scan.Inv.Places(c.Of) {
+		guest := b.byID[topology.ID(p.Subject())]
+		if guest == nil && !p.Template {
+			guest = b.addStrandedGuest(p)
+		}
+		if guest != nil {
+			guest.Condition = p.Guest.Condition()
+		}
 		if p.Template {
 			continue
-		}
-		guest := b.byID[topology.ID(p.Subject())]
-		if guest == nil {
-			guest = b.addStrandedGuest(p)
 		}
 		guest.CPUs, guest.MemoryBytes, guest.Backup = model.ValueOr(p.CPUCount, 0), model.ValueOr(p.MemoryTotalBytes, 0), model.Unknown
 		guest.Address = addresses.Listed(p).Main()
@@ -114,7 +121,7 @@ func (b *builder) describeGuests(c *scan.Cluster) {
 			b.needDisks(c, p)
 		}
 		if backup := backups[p.VMID]; backup != nil {
-			guest.Backup = backupText(backup, show.If(namesStorages, b.backupLocations(p, backup)))
+			guest.Backup = backup.Summary(show.If(namesStorages, b.backupLocations(p, backup)))
 			b.needBackups(guest, p, backup)
 		}
 	}

@@ -96,7 +96,8 @@ func (b *builder) itemsOf(f uptime.FindingID, isCause bool) (items []*topology.I
 	}
 	whole := topology.ID(model.Subject(thing.Cluster, thing.Kind, thing.Name))
 	item := cmp.Or(b.byID[topology.ID(f.Subject)], b.byID[topology.ID(machine)], b.byID[whole])
-	if service := b.byID[serviceID(machine, f.Key)]; service != nil && service.Runtime == "" && item != nil && b.isIn(service.ID, item.ID) {
+	service := cmp.Or(b.byID[serviceID(machine, f.Key)], b.byID[serviceID(machine, b.onlyContainerOf[f])])
+	if service != nil && service.Runtime == "" && item != nil && b.isIn(service.ID, item.ID) {
 		item = service
 	}
 	if item != nil && (items == nil || item.Kind == topology.Storage && !slices.Contains(items, item)) {
@@ -120,4 +121,15 @@ func (b *builder) failingHop(outage uptime.FindingID) (machine, unit string) {
 		}
 	}
 	return outage.Subject, ""
+}
+
+// containersByFinding has the findings that are about a single container, whatever their keys.
+func containersByFinding(findings []judge.Finding) map[uptime.FindingID]string {
+	names := map[uptime.FindingID]string{}
+	for _, f := range findings {
+		if containers := f.Containers(); len(containers) == 1 {
+			names[uptime.FindingID{Code: f.Code, Subject: f.Subject, Key: f.Key}] = containers[0]
+		}
+	}
+	return names
 }

@@ -64,12 +64,16 @@ type machine struct {
 	Sites    []string  `json:"sites,omitempty"`
 	Services []service `json:"services,omitempty"`
 	Stacks   []stack   `json:"stacks,omitempty"`
+
+	condition model.Condition
 }
 
 type stack struct {
 	Name     string    `json:"name"`
 	Runtime  string    `json:"runtime,omitempty"`
 	Services []service `json:"services"`
+
+	condition model.Condition
 }
 
 type service struct {
@@ -86,6 +90,8 @@ type service struct {
 	// Needs are those within its stack, and MayNeed the inferred ones.
 	Needs   []string `json:"needs,omitempty"`
 	MayNeed []string `json:"may_need,omitempty"`
+
+	condition model.Condition
 }
 
 type storage struct {
@@ -95,6 +101,8 @@ type storage struct {
 	State    topology.State `json:"state"`
 	Size     string         `json:"size,omitempty"`
 	Problems int            `json:"open_problems,omitempty"`
+
+	condition model.Condition
 }
 
 type dependency struct {
@@ -122,7 +130,7 @@ func (r *Report) Tables() []show.Table {
 	tables = append(tables, show.Each(r.Machines, machine.table)...)
 	section("", nil, r.MoreMachines)
 	section("Storages", show.Each(r.Storages, func(s storage) string {
-		return "  " + show.Join(" on ", show.ID(s.Name), s.Node) + "\t" + show.Join(", ", show.ID(s.Type), unusual(s.State), s.Size, count(s.Problems, "problem"))
+		return "  " + show.Join(" on ", show.ID(s.Name), s.Node) + "\t" + show.Join(", ", show.ID(s.Type), s.condition.Warning(), s.Size, count(s.Problems, "problem"))
 	}), r.MoreStorages)
 	section("Dependencies", dependencyNotes(r.Dependencies), r.MoreDependencies)
 	for i := range tables {
@@ -142,14 +150,14 @@ func (r *Report) Tables() []show.Table {
 func (r *Report) summary() show.Table {
 	rows := slices.Clone(r.Machines)
 	for _, s := range show.Only(r.Storages, func(s storage) bool { return s.Problems > 0 }) {
-		rows = append(rows, machine{Name: "storage " + show.ID(s.Name), Node: s.Node, State: s.State, Problems: s.Problems})
+		rows = append(rows, machine{Name: "storage " + show.ID(s.Name), Node: s.Node, State: s.State, Problems: s.Problems, condition: s.condition})
 	}
 	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.Problems > 0 || m.State == topology.Unknown })
 	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.State == topology.Down || m.State == topology.Degraded })
 	t := column.Table(r.InShort, rows, column.List[machine]{
 		{Name: "name"}, {Name: "node"},
 		{Name: "state", Value: func(m machine) string {
-			return cmp.Or(show.Join(", ", unusual(m.State), count(m.Problems, "problem")), string(m.State))
+			return show.Join(", ", m.condition.Text(), count(m.Problems, "problem"))
 		}},
 		{Name: "address"},
 		{Name: "runs", Value: func(m machine) string {
@@ -163,7 +171,7 @@ func (r *Report) summary() show.Table {
 }
 
 func (m machine) table() show.Table {
-	t := show.Table{Title: show.Join(": ", show.Join(" on ", m.Name, m.Node), show.Join(", ", string(m.State), m.Address, count(m.Problems, "problem")))}
+	t := show.Table{Title: show.Join(": ", show.Join(" on ", m.Name, m.Node), show.Join(", ", m.condition.Phrase(), m.Address, count(m.Problems, "problem")))}
 	add := func(label string, lines ...string) {
 		if len(lines) > 0 && lines[0] != "" {
 			t.Notes = append(t.Notes, show.Beside(fmt.Sprintf("  %-8s", label), lines...)...)
@@ -177,7 +185,7 @@ func (m machine) table() show.Table {
 	add("sites", m.Sites...)
 	add("services", serviceLines(m.Services)...)
 	for _, s := range m.Stacks {
-		add("stack "+qualified(show.ID(s.Name), s.Runtime), serviceLines(s.Services)...)
+		add("stack "+qualified(show.ID(s.Name), s.Runtime, s.condition.Warning()), serviceLines(s.Services)...)
 	}
 	return t
 }
@@ -188,7 +196,7 @@ func serviceLines(list []service) (lines []string) {
 		for _, port := range s.UDPPorts {
 			ports = show.Join(" ", ports, fmt.Sprint(":", port, "/udp"))
 		}
-		lines = append(lines, show.Join(" ", qualified(show.ID(s.Name), s.Runtime, s.State), s.Address, ports, show.More(s.MorePorts, "")))
+		lines = append(lines, show.Join(" ", qualified(show.ID(s.Name), s.Runtime, s.condition.Warning()), s.Address, ports, show.More(s.MorePorts, "")))
 		if s.Image != "" {
 			lines = append(lines, "  image "+s.Image)
 		}

@@ -49,6 +49,7 @@ func (b *builder) addSites() {
 			own = running
 		}
 		if site, row := b.addSite(own, wildcards), probed[own[0].URL()]; site != nil && row != nil {
+			site.Condition = model.ConditionOf(row.Shown().Text())
 			site.State = show.Either(row.Degraded, topology.Degraded, siteStates[row.State])
 		}
 	}

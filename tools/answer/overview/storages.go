@@ -37,6 +37,7 @@ func (b *builder) addStorages(c *scan.Cluster) {
 		}
 		if state, isKnown := storageStates[row.State]; isKnown && state != storage.State {
 			storage.State = show.Either(storage.State == topology.Unknown, state, topology.Degraded)
+			storage.Condition = model.ConditionOf(show.Either(storage.State == topology.Degraded, "partly active", row.State))
 		}
 	}
 }

@@ -120,7 +120,7 @@ func ImpactSentence(graph topology.Graph, id topology.ID) string {
 }
 
 func (v *view) impactSentence(impact topology.Impact, onlyBackupsOf []string) string {
-	return show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+
+	return show.Join(" ", "Without "+qualified(v.label(v.subject), show.If(v.subject.State != topology.Up, v.subject.Shown().Word()))+", "+
 		show.Either(len(impact.Stopped) > 0, v.tally(impact.Stopped)+" would stop.", "nothing else is known to stop."),
 		show.If(len(impact.Affected) > 0, v.tally(impact.Affected)+" may be affected."), v.networkLosses(impact.Steps),
 		show.If(len(onlyBackupsOf) > 0, "The only known backups of "+show.SomeOf(onlyBackupsOf, "guest")+" depend on it."),

@@ -13,7 +13,7 @@ var containerNetworkCodes = []string{
 func init() {
 	Register(judge.Check{
 		ID:      "container-network",
-		Title:   "Addresses, gateways and DNS servers of containers",
+		Title:   "Addresses, gateways and DNS servers of LXC guests",
 		Scope:   judge.ScopeGuest,
 		Codes:   containerNetworkCodes,
 		Running: true,
@@ -29,11 +29,11 @@ func init() {
 
 func checkContainerNetwork(t *Target) []*judge.Finding {
 	if !judge.ConnectedContainer(*t.Guest) {
-		t.NotApplicable("the guest is not a container with a connected network device")
+		t.NotApplicable("the guest is not an LXC guest with a connected network device")
 		return nil
 	}
 	if hasJustStarted(t) {
-		t.NotApplicable("the container has just started")
+		t.NotApplicable("the guest has just started")
 		t.Settle(t.Subject, false, containerNetworkCodes...)
 		return nil
 	}
@@ -44,7 +44,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 	}
 	own, read := namespaces[t.Guest.Row.VMID]
 	if !read {
-		t.NotApplicable("the container has stopped")
+		t.NotApplicable("the guest has stopped")
 		t.Settle(t.Subject, false, containerNetworkCodes...)
 		return nil
 	}

@@ -126,7 +126,7 @@ func ranOutOfMemoryThisWeek(t *Target) bool {
 
 func checkGuestKernel(t *Target) []*judge.Finding {
 	if t.Place.Type != "qemu" {
-		t.NotApplicable("a container uses its node's kernel")
+		t.NotApplicable("an LXC guest uses its node's kernel")
 		return nil
 	}
 	if !t.Deep && vmOverview(t).OOMKills == 0 {

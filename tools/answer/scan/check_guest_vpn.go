@@ -45,7 +45,7 @@ func guestNetwork(t *Target) parse.NetworkNamespace {
 		t.Miss(lxc.ErrorFor(t.Place.VMID, err))
 		return namespaces[t.Place.VMID]
 	default:
-		t.NotApplicable("the container has no connected network device")
+		t.NotApplicable("the guest has no connected network device")
 	}
 	return parse.NetworkNamespace{}
 }

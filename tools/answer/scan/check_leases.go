@@ -8,7 +8,7 @@ import (
 func init() {
 	Register(judge.Check{
 		ID:      "dhcp-leases",
-		Title:   "DHCP leases of containers",
+		Title:   "DHCP leases of LXC guests",
 		Scope:   judge.ScopeGuest,
 		Codes:   []string{judge.NoLeaseCode},
 		Running: true,
@@ -32,7 +32,7 @@ func checkLeases(t *Target) []*judge.Finding {
 	}
 	network, read := networks[guest.VMID]
 	if !read {
-		t.NotApplicable("the container has stopped")
+		t.NotApplicable("the guest has stopped")
 		t.Settle(t.Subject, false, judge.NoLeaseCode)
 		return nil
 	}

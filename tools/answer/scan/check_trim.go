@@ -20,7 +20,7 @@ func init() {
 func checkContainerTrim(t *Target) []*judge.Finding {
 	root := model.Find(t.Guest.ContainerVolumes(), func(d parse.GuestDisk) bool { return d.Bus == "rootfs" })
 	if root == nil || storageOfDisk(t, *root).Type != "lvmthin" {
-		t.NotApplicable("the guest is not a container on LVM-thin")
+		t.NotApplicable("the guest is not an LXC guest on LVM-thin")
 		return nil
 	}
 	group := storageOfDisk(t, *root).VGName

@@ -21,7 +21,7 @@ func init() {
 
 func checkVMPools(t *Target) []*judge.Finding {
 	if t.Place.Type != "qemu" {
-		t.NotApplicable("a container uses its node's kernel")
+		t.NotApplicable("an LXC guest uses its node's kernel")
 		return nil
 	}
 	var states parse.PoolStates

@@ -24,7 +24,7 @@ func init() {
 	}, checkVolumes)
 	Register(judge.Check{
 		ID:    "container-start",
-		Title: "Failed container starts",
+		Title: "Failed LXC guest starts",
 		Scope: judge.ScopeGuest,
 		Codes: []string{"CT_START_BLOCKED"},
 	}, checkContainerStart)

@@ -118,7 +118,9 @@ func (r *runner) checkOneHost(t Target) { r.result.Hosts = append(r.result.Hosts
 func (r *runner) checkContainersOf(guest Target) {
 	for _, place := range docker.ScannedPlaces(guest.Session, r.result.Inv) {
 		if place.Place.Subject("") == guest.Subject {
-			r.checkRuntimes(guest, queryRuntimes(guest.fork().Session, place))
+			queried := queryRuntimes(guest.fork().Session, place)
+			r.result.Places = append(r.result.Places, queried.runtimes...)
+			r.checkRuntimes(guest, queried)
 		}
 	}
 }

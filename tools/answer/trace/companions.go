@@ -55,7 +55,7 @@ func (w *walk) checkCompanions() {
 		}
 	}
 	if len(running) > 0 {
-		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its project or network: " + some(running)})
+		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its stack or network: " + some(running)})
 	}
 }
 

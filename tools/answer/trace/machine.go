@@ -170,10 +170,7 @@ func (w *walk) checkServices() {
 		case now.State == services.Stopped && w.target.Project != "" && someRun: // a job that has finished
 		case now.State != services.Running && w.target.IsMachine(): // the checks know whether that matters
 		case now.State != services.Running:
-			down.clause = w.about(s, "is "+string(now.State))
-			if now.State == services.Failed {
-				down.clause = w.about(s, "has failed")
-			}
+			down.clause = w.about(s, now.Condition().Predicate())
 			if now.State == services.Stopped || now.State == services.Paused {
 				down.next = "If that is not intended, start it."
 			}

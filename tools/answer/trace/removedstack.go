@@ -31,13 +31,13 @@ func (w *walk) removedStack(m *locate.Machine, fits func(stackstate.Stack) bool)
 // takenDown is the observation that a stack was taken down. isOwn is false if the subject only needs it.
 func takenDown(m *locate.Machine, stack stackstate.Stack, isOwn bool) observation {
 	name := "stack " + show.ID(stack.Name)
-	clause := phrase.Whole(name + m.AsPlace() + " was taken down")
+	clause := phrase.Whole(name + m.AsPlace() + " was removed")
 	if isOwn {
-		clause.Predicate, clause.OfSeveral = "its "+name+" was taken down", clause.Predicate
+		clause.Predicate, clause.OfSeveral = "its "+name+" was removed", clause.Predicate
 	}
 	return observation{
 		stage: impact.Service, state: Broken, produces: symptom.Closed | symptom.NotFound, takenDown: m.Subject + "/" + stack.Name,
-		text:   name + " was taken down",
+		text:   name + " was removed",
 		clause: clause,
 		rows:   []diagnosis.Row{{Label: diagnosis.StackRow, Text: strings.TrimSpace(m.AsPlace()) + "; " + stack.Removal.String()}},
 		next:   "Bring the stack up again, or remove what still points to it.",
@@ -83,7 +83,7 @@ func (w *walk) checkRemovedPublisher() bool {
 	}
 	o := takenDown(m, *stack, w.isOfSubject())
 	if len(w.possibleOwners()) > 0 {
-		o = o.asSuspect("stack " + show.ID(stack.Name) + m.AsPlace() + ", which has that port, was taken down")
+		o = o.asSuspect("stack " + show.ID(stack.Name) + m.AsPlace() + ", which has that port, was removed")
 	}
 	w.add(o)
 	return o.state == Broken
@@ -115,7 +115,7 @@ func (w *walk) checkRemovedUpstream(h locate.Hop) bool {
 	o.stage, o.hop, o.produces = impact.Proxy, diagnosis.UpstreamHop, symptom.NoConnection
 	o.rows = slices.Insert(o.rows, 0, diagnosis.Row{Label: diagnosis.RouteRow, Text: h.Proxy.String() + " → " + h.Upstream.String()})
 	if !isCertain(*stack) {
-		o = o.asSuspect("no container is called " + show.ID(name) + ", and stack " + show.ID(stack.Name) + " was taken down")
+		o = o.asSuspect("no container is called " + show.ID(name) + ", and stack " + show.ID(stack.Name) + " was removed")
 	}
 	w.add(o)
 	return o.state == Broken

@@ -26,8 +26,7 @@ func (world *World) WithStart(next *judge.Remedy, subject locate.Target, outcome
 	if subject.Project != "" && subject.Overlaps(down) && !slices.ContainsFunc(presentContainers(subject), isRunning) {
 		down = subject
 	}
-	finished := model.FinishedJobs(containersOf(down.Machine.Services...))
-	stopped := show.Only(presentContainers(down), func(c model.Container) bool { return !isRunning(c) && !finished[c.Name] && !c.OneOff })
+	stopped := show.Only(presentContainers(down), func(c model.Container) bool { return !isRunning(c) && !c.IsFinishedJob && !c.OneOff })
 	return world.Judge.WithStart(next, inStartOrder(stopped))
 }
 

@@ -30,7 +30,7 @@ func (b *Book) reserveForStacks(runtimes []stackread.Runtime) {
 		for _, stack := range r.Stacks {
 			detail := "the file of stack " + show.ID(stack.Name) + " in " + r.Name()
 			if stack.Removal != nil {
-				detail = "stack " + show.ID(stack.Name) + " in " + r.Name() + ", which was taken down"
+				detail = "stack " + show.ID(stack.Name) + " in " + r.Name() + ", which was removed"
 			}
 			for _, address := range stack.Addresses {
 				if file := stack.FileWith(address); !slices.Contains(held, address) {

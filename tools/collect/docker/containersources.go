@@ -27,6 +27,7 @@ func readSource(s *session.Session, p *DockerPlace, instance runtimes.Instance) 
 
 // setContainers completes a place whose source needs no inspect command.
 func (p *DockerPlace) setContainers(containers []model.Container) {
+	model.MarkFinishedJobs(containers)
 	p.Containers, p.Place.Status, p.isInspected = containers, model.PlaceOK, true
 	if !p.part {
 		running := show.Only(containers, func(c model.Container) bool { return c.State == parse.StateRunning })

@@ -27,7 +27,7 @@ const (
 )
 
 // errLowMemory is a limit in a list of guests, and a failure if there is no other guest to report.
-var errLowMemory error = session.Errorf(show.Unsupported, "the container has less than %s of free memory, so APT was not run", show.Size(new(int64(aptMemory))))
+var errLowMemory error = session.Errorf(show.Unsupported, "the guest has less than %s of free memory, so APT was not run", show.Size(new(int64(aptMemory))))
 
 // otherOSTypes are the container types that do not use APT.
 var otherOSTypes = []string{"alpine", "archlinux", "centos", "fedora", "gentoo", "nixos", "opensuse"}

@@ -63,18 +63,6 @@ func Report(s *session.Session, places []*docker.DockerPlace, flag *bool, shell 
 	return r
 }
 
-// Versions returns what the images of one machine say of themselves, by container. It asks no registry.
-func Versions(s *session.Session, place *docker.DockerPlace) map[string]string {
-	place.Brief = true
-	versions := map[string]string{}
-	for _, p := range docker.ReadContainers(s, []*docker.DockerPlace{place}) {
-		for _, c := range readDaemon(s, p).Containers {
-			versions[c.Name] = c.Version
-		}
-	}
-	return versions
-}
-
 func canLookUp(s *session.Session) bool {
 	return s.Via == nil && (s.Registries != "" || s.Source == "" && s.Env.At == nil)
 }

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 
 	"pvelens/tools/collect/baseline"
@@ -13,7 +12,6 @@ import (
 	"pvelens/tools/concurrent"
 	"pvelens/tools/history/statefile"
 	"pvelens/tools/model"
-	"pvelens/tools/model/apps"
 	"pvelens/tools/model/imageupdates"
 	"pvelens/tools/session"
 	"pvelens/tools/show"
@@ -38,10 +36,10 @@ func imageKey(c model.Container) string { return c.ImageID + " " + c.Image }
 
 func machineKey(c model.Container) string { return show.Join(" ", c.Subject(""), c.Runtime) }
 
-// Of returns the version of a container's image, which is empty if it has none, and whether the image was read.
-func (k KnownVersions) Of(c model.Container) (version string, isRead bool) {
-	version, isRead = k[machineKey(c)][imageKey(c)]
-	return show.Clean(version), isRead && k[machineKey(c)][rulesKey] == rulesRevision
+// Of returns what is known of a container's image.
+func (k KnownVersions) Of(c model.Container) model.ImageVersion {
+	ofImage, isRead := k[machineKey(c)][imageKey(c)]
+	return model.ImageVersion{Tag: c.Tag(), OfImage: show.Clean(ofImage), IsRead: isRead && k[machineKey(c)][rulesKey] == rulesRevision}
 }
 
 // RememberedVersions sends no command.
@@ -94,26 +92,23 @@ func remember(s *session.Session, read KnownVersions) {
 	_ = statefile.Replace(filepath.Join(s.History, versionsFile), "", statefile.JSON(known))
 }
 
-// StartReading begins to read the images whose tags may hide their versions, unless those are remembered. What it
-// returns waits for that, and gives the most exact version of a container's image.
-func StartReading(s *session.Session, places []*docker.DockerPlace) func(model.Container) (string, apps.VersionSource) {
+// StartReading begins to read the images of those runtimes in which the tag of a wanted container may hide its
+// version, unless that is remembered. What it returns waits for the result. If isWanted is nil, all are wanted.
+func StartReading(s *session.Session, places []*docker.DockerPlace, isWanted func(model.Container) bool) func(model.Container) model.ImageVersion {
 	remembered := RememberedVersions(s)
-	mayHideVersion := func(c model.Container) bool {
-		_, isRead := remembered.Of(c)
-		return !isRead && c.ImageID != "" && c.UID == "" && strings.Count(c.Tag(), ".") < 2
+	needsImage := func(c model.Container) bool {
+		isReadable := c.ImageID != "" && c.UID == ""
+		return isReadable && (isWanted == nil || isWanted(c)) && remembered.Of(c).MayBeBehindTag()
 	}
-	unread := show.Only(places, func(p *docker.DockerPlace) bool { return slices.ContainsFunc(p.Containers, mayHideVersion) })
+	unread := show.Only(places, func(p *docker.DockerPlace) bool { return slices.ContainsFunc(p.Containers, needsImage) })
+	if len(unread) == 0 {
+		return remembered.Of
+	}
 	quiet := s.Isolated() // without the labels, the tags remain
-	read := concurrent.OnceValues(func() (KnownVersions, error) { return ReadVersions(quiet, unread), nil })
+	read := concurrent.OnceValue(func() KnownVersions { return ReadVersions(quiet, unread) })
 	go func() {
 		defer concurrent.LogPanic()
-		_, _ = read()
+		read()
 	}()
-	return func(c model.Container) (string, apps.VersionSource) {
-		known, _ := read()
-		if version, _ := known.Of(c); version != "" && version != c.Tag() && strings.Count(c.Tag(), ".") < 2 {
-			return version, apps.FromLabel
-		}
-		return c.Tag(), apps.FromTag
-	}
+	return func(c model.Container) model.ImageVersion { return read().Of(c) }
 }

@@ -10,10 +10,10 @@ import (
 func TestVersionsFromEarlierRulesAreReadAgain(t *testing.T) {
 	c := model.Container{Name: "wiki", Image: "a/wiki", ImageID: "sha256:1"}
 	known := versionsOf([]model.Container{c}, &imageupdates.Daemon{})
-	if _, isRead := known.Of(c); !isRead {
+	if !known.Of(c).IsRead {
 		t.Error("a fresh entry is read again")
 	}
-	if _, isRead := (KnownVersions{machineKey(c): {imageKey(c): "40"}}).Of(c); isRead {
+	if (KnownVersions{machineKey(c): {imageKey(c): "40"}}).Of(c).IsRead {
 		t.Error("an entry without a revision is final")
 	}
 }

@@ -286,7 +286,7 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 		if isProject {
 			sought.Kind = userinput.KindStack
 		}
-		err = session.Errorf(show.NotFound, "no service, container or project named %s is known in %s", show.Quote(name), m.Who).Seeking(sought).
+		err = session.Errorf(show.NotFound, "no service, container or stack named %s is known in %s", show.Quote(name), m.Who).Seeking(sought).
 			WithHint("%s", cmp.Or(show.DidYouMean(name, namesIn([]*Machine{m})), "use "+Target{Machine: m}.Selector()+" for all of it"))
 	}
 	return found, true, err
@@ -364,7 +364,7 @@ func (d *Directory) machinesCalled(name, label string) ([]Target, error) {
 }
 
 func (d *Directory) notFound(text string) error {
-	message := "no site, guest, node, service, container or project matches " + show.Quote(text)
+	message := "no site, guest, node, service, container or stack matches " + show.Quote(text)
 	name, _ := userinput.HostAndPort(text)
 	if d.HasKind(text) {
 		kind, rest, _ := strings.Cut(text, "/")

@@ -50,9 +50,9 @@ func takenDown(s *session.Session, sought show.Sought) *session.Error {
 			hasItsName := func(c model.Container) bool { return strings.EqualFold(c.Name, sought.Name) }
 			switch member := model.Find(stack.Former, isMember); {
 			case isStack(stack.Name):
-				fates = append(fates, fmt.Sprintf("stack %s%s was taken down; %s", show.ID(stack.Name), where, stack.Removal))
+				fates = append(fates, fmt.Sprintf("stack %s%s was removed; %s", show.ID(stack.Name), where, stack.Removal))
 			case member != nil && !slices.ContainsFunc(docker.ListRootRuntime(s, places[i]).Containers, hasItsName):
-				fates = append(fates, fmt.Sprintf("container %s%s is gone, because its stack %s was taken down; %s", show.ID(member.Name), where, show.ID(stack.Name), stack.Removal))
+				fates = append(fates, fmt.Sprintf("container %s%s is gone, because its stack %s was removed; %s", show.ID(member.Name), where, show.ID(stack.Name), stack.Removal))
 			}
 		}
 	}

@@ -106,7 +106,7 @@ func (t Target) Name() phrase.Name {
 	case t.Project != "" && slices.ContainsFunc(t.Services, isSwarmTask):
 		name.Thing, name.IsHost = "Swarm stack "+show.ID(t.Project), false
 	case t.Project != "":
-		name.Thing, name.IsHost = "Compose project "+show.ID(t.Project), false
+		name.Thing, name.IsHost = "stack "+show.ID(t.Project), false
 	case t.Family != "":
 		name.Thing = show.ID(t.Family) + "-*"
 	case len(t.Services) != 1:

@@ -32,7 +32,7 @@ func ReadFilesystems(s *session.Session, e *session.Entry, p *inventory.Place) (
 	case errors.As(err, new(session.AutomountError)):
 		return nil, session.NotInspectable(p.Subject(), "measuring its volumes could trigger an automount")
 	case session.CauseOf(err) == show.CauseNotInstalled:
-		return nil, session.NotInspectable(p.Subject(), "df is not installed in the container")
+		return nil, session.NotInspectable(p.Subject(), "df is not installed in the guest")
 	}
 	return filesystems, err
 }

@@ -32,7 +32,7 @@ func (v Verdict) Error() string { return v.Text }
 // Unwrap lets AsError find the code.
 func (v Verdict) Unwrap() error { return &session.Error{Code: v.Code, Message: v.Text, Hint: v.Hint} }
 
-const ContainerFrozen = "the container is frozen"
+const ContainerFrozen = "the guest is frozen"
 
 const (
 	WindowsOS     = "it runs Windows"

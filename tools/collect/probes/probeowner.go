@@ -49,7 +49,7 @@ func (m probedMachine) verifyAtEntry(a netip.Addr) error {
 	case slices.Contains(configuredAddresses(m.nics()), a):
 		return nil
 	case m.isStatic():
-		return errors.New("the container's configuration gives it another address")
+		return errors.New("the guest's configuration gives it another address")
 	}
 	type key struct {
 		subject string

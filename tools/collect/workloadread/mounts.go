@@ -42,7 +42,7 @@ func (q Query) MountOwners() (r workloads.Report, err error) {
 	if err != nil {
 		return r, err
 	}
-	containers, err = selected(q, "container or project", containers, func(c model.Container) []string {
+	containers, err = selected(q, "container or stack", containers, func(c model.Container) []string {
 		return []string{c.Name, c.Project}
 	})
 	if err != nil {

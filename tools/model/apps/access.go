@@ -30,47 +30,11 @@ func (a Access) Text() string {
 	return cmp.Or(map[Access]string{OnlyProxy: "proxy only", ProxyAndLAN: "proxy and LAN", OnlyLAN: "LAN"}[a], string(a))
 }
 
-// A Machine is a host with the rows that its services have in a list.
-type Machine struct {
-	services.Host
-	rows map[serviceKey][]servicelist.Row
-}
-
-type serviceKey struct {
-	kind services.Kind
-	name string
-}
+// A Machine finds the applications of a host.
+type Machine struct{ servicelist.Machine }
 
 // MachineOf takes a host with its sites, and with the reach of its ports.
-func MachineOf(h services.Host) Machine {
-	m := Machine{Host: h, rows: map[serviceKey][]servicelist.Row{}}
-	for _, row := range servicelist.Rows([]services.Host{h}, servicelist.Query{}) {
-		key := serviceKey{row.Kind, row.Name}
-		m.rows[key] = append(m.rows[key], row)
-	}
-	return m
-}
-
-func (m Machine) rowsOf(s services.Service) []servicelist.Row {
-	return m.rows[serviceKey{s.Kind, s.Name}]
-}
-
-// site returns the first URL that a proxy sends to a service, or "".
-func (m Machine) site(s services.Service) string {
-	return cmp.Or(slices.Concat(show.Each(m.rowsOf(s), func(r servicelist.Row) []string { return r.URLs })...)...)
-}
-
-// link prefers a proxy's own interface to the ports on which it serves the sites of others.
-func (m Machine) link(s services.Service) string {
-	rows := m.rowsOf(s)
-	if slices.Contains(m.Proxies, s.Unit) {
-		rows = show.ProblemsFirst(rows, func(r servicelist.Row) bool { return !slices.Contains(services.WebPorts, r.Port) })
-	}
-	return cmp.Or(show.Each(rows, func(r servicelist.Row) string { return r.Link })...)
-}
-
-// URL returns the address of a service behind a proxy, or else its own, or "".
-func (m Machine) URL(s services.Service) string { return cmp.Or(m.site(s), m.link(s)) }
+func MachineOf(h services.Host) Machine { return Machine{servicelist.MachineOf(h)} }
 
 // isProxied is false for a web server that only serves a site of its own configuration.
 func (m Machine) isProxied(s services.Service) bool {
@@ -81,9 +45,9 @@ func (m Machine) isProxied(s services.Service) bool {
 
 // SetAddress gives an application the URL and access of its services. Of those, the first is preferred.
 func (m Machine) SetAddress(a *App, own []services.Service) {
-	a.URL = cmp.Or(slices.Concat(show.Each(own, m.site), show.Each(own, m.link))...)
+	a.URL = m.WebAddressOf(own...).URL()
 	running := show.Only(own, func(s services.Service) bool { return s.State == services.Running })
-	rows := slices.Concat(show.Each(running, m.rowsOf)...)
+	rows := slices.Concat(show.Each(running, m.RowsOf)...)
 	has := func(reach services.Reach) bool {
 		return slices.ContainsFunc(rows, func(r servicelist.Row) bool { return r.Reach == reach })
 	}

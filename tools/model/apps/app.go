@@ -16,7 +16,8 @@ type App struct {
 	Name string `json:"name"`
 	Kind Kind   `json:"kind"`
 	model.Where
-	State string `json:"state"`
+	State     string          `json:"state"`
+	Condition model.Condition `json:"-"`
 	// Main names the container that gives a stack its version, if others could as well.
 	Main          string        `json:"main,omitempty"`
 	Version       string        `json:"version,omitempty"`
@@ -37,6 +38,8 @@ type Part struct {
 	State   string `json:"state"`
 	Version string `json:"version,omitempty"`
 	URL     string `json:"url"`
+
+	Condition model.Condition `json:"-"`
 	// Protection is that of its own data, and of the containers without a URL, which may serve it.
 	Protection protection.Protection `json:"-"`
 }
@@ -64,6 +67,14 @@ const (
 	FromPackage VersionSource = "package"
 )
 
+// SetVersion takes that of its main container.
+func (a *App) SetVersion(v model.ImageVersion) {
+	a.Version, a.VersionSource = v.Text(), show.Either(v.IsFromLabel(), FromLabel, FromTag)
+}
+
+// StateText is the cell below the header "state".
+func (a App) StateText() string { return a.Condition.Text() }
+
 // IsDown reports whether it is known not to run as it should.
 func (a App) IsDown() bool {
 	return a.State != model.Running && a.State != model.Unknown && a.State != model.StackFinished
@@ -81,7 +92,7 @@ func Tally(all []App) string {
 		count("not fully backed up", func(a App) bool {
 			return a.InBackup == protection.NotBackedUp || a.InBackup == protection.PartlyBackedUp
 		}),
-		count("with an overdue backup", func(a App) bool { return a.Weakness == model.BackupOverdue }),
+		count("with a stale backup", func(a App) bool { return a.Weakness == model.BackupOverdue }),
 		count("backed up only to the same disk", func(a App) bool { return a.Weakness == model.BackupOnSameDisk }),
 		count("perhaps not backed up", func(a App) bool { return a.InBackup == protection.MaybeBackedUp })))
 }

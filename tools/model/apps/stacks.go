@@ -35,9 +35,10 @@ func (m Machine) MainFirst(stack string, members []services.Service) []services.
 		members = others
 	}
 	signs := func(s services.Service) []int {
+		address := m.WebAddressOf(s)
 		return show.Each([]bool{
 			letters(imageName(s)) == letters(stack), !isCompanion(s), !s.IsWebServer(), hasStackName(s, stack), areRelated(s.Container.Service, stack),
-			m.site(s) != "", m.link(s) != "", len(s.Container.PublishedPorts()) > 0, len(s.Container.Ports) > 0,
+			address.Site != "", address.Direct != "", len(s.Container.PublishedPorts()) > 0, len(s.Container.Ports) > 0,
 		}, model.BoolInt)
 	}
 	members = slices.Clone(members)

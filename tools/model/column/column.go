@@ -27,6 +27,8 @@ type Column[T any] struct {
 	Whole bool
 	// Colour marks the cell of a row that is in trouble. Such rows come first.
 	Colour func(T) show.Colour
+	// IsMarked gives such a cell an exclamation mark, although the column has Choices.
+	IsMarked bool
 
 	// Filters and orders compare what one of these functions returns. Size and Share may be combined. Without
 	// any, they compare the field if it is a number or has no Value, and otherwise the cell.

@@ -49,9 +49,10 @@ type fact struct {
 // A Description is a column without the type of its rows.
 type Description struct {
 	// Name is the header, with dashes for blanks.
-	Name    string
-	Choices []string
-	IsFlag  bool
+	Name     string
+	Choices  []string
+	isMarked bool
+	IsFlag   bool
 
 	header    string
 	names     []string
@@ -91,7 +92,7 @@ func (s Set) Index(name string) int {
 }
 
 func (c untyped) describe() Description {
-	d := Description{Choices: c.Choices, IsFlag: c.Flag != nil, isPartial: c.Partial, hasRanges: c.Ranges, isWhole: c.Whole, placement: c.Placement}
+	d := Description{Choices: c.Choices, IsFlag: c.Flag != nil, isPartial: c.Partial, hasRanges: c.Ranges, isWhole: c.Whole, isMarked: c.IsMarked, placement: c.Placement}
 	d.isList = c.Words != nil && c.Value == nil || c.Items != nil
 	for i, has := range []bool{c.Size != nil, c.Age != nil, c.Share != nil, c.Number != nil} {
 		if has {

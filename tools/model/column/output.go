@@ -61,7 +61,7 @@ func (g grid) cells(column int) (cells []string, isRight bool) {
 	return cells, c.Right || c.Value == nil && c.Words == nil && c.Flag == nil
 }
 
-// Renamed gives a column a header that depends on the data.
+// Renamed gives a column a header that depends on the data, or is only for the screen.
 func Renamed(t show.Table, old, header string) show.Table {
 	for _, names := range [][]string{t.Columns, t.KeyColumns, t.PreferredColumns, t.WholeColumns} {
 		if i := slices.Index(names, old); i >= 0 {
@@ -148,7 +148,7 @@ func (v *View) matchesFirst(t show.Table) {
 func markTrouble(t show.Table, d Description) (isMarked bool) {
 	left, right := slices.Index(t.Columns, d.header), slices.Index(t.Columns, ">"+d.header)
 	for n, row := range t.Rows {
-		if t.Colours[n][d.header] == "" || d.Choices != nil {
+		if t.Colours[n][d.header] == "" || d.Choices != nil && !d.isMarked {
 			continue
 		}
 		if isMarked = true; right >= 0 {

@@ -44,7 +44,7 @@ func (f *file) service(replicas []model.Container) *yaml.Node {
 	s.addLifecycle()
 	s.addLabels()
 	if c.State != parse.StateRunning {
-		s.remarks = append(s.remarks, "state: "+c.StateText())
+		s.remarks = append(s.remarks, "state: "+c.Condition().Text())
 	}
 	if s.finish() == nil {
 		return s.nodeOrEmpty()

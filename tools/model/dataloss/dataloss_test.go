@@ -59,7 +59,7 @@ func TestAdviceSaysWhatIsKnownOfTheData(t *testing.T) {
 		},
 		"two databases": {
 			Of([]model.Container{app}, found(app, "/a/x.db", "/b/y.db")),
-			"Do not update, recreate or remove app yet: it keeps the databases /a/x.db, /b/y.db in its own layer. " + rescue,
+			"Do not update, recreate or remove app yet: it keeps the databases /a/x.db, /b/y.db in the container itself. " + rescue,
 		},
 		"a stopped server": {
 			Of([]model.Container{server}, nil),

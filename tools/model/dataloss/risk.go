@@ -123,7 +123,7 @@ func (r Risk) unsearchedText() string {
 // MostNamed limits the databases or mounts that one sentence lists for a container.
 const MostNamed = 20
 
-// Text names the databases and says where they are, as in "the database /data/notes.db in its own layer".
+// Text names the databases and says where they are, as in "the database /data/notes.db in the container itself".
 func (e Endangered) Text() string {
 	var inLayer, inVolumes []string
 	var volumes []string
@@ -140,7 +140,7 @@ func (e Endangered) Text() string {
 		}
 	}
 	return show.Join(", and ",
-		databasesIn("its own layer", inLayer),
+		databasesIn("the container itself", inLayer),
 		databasesIn(show.Either(len(volumes) == 1, "an anonymous volume", "anonymous volumes"), inVolumes)) + age
 }
 

@@ -23,7 +23,10 @@ type Details struct {
 	Kind topology.Kind `json:"kind"`
 	Name string        `json:"name"`
 	// State is in the words of the command that lists this kind of thing.
-	State string `json:"state"`
+	State     string          `json:"state"`
+	Condition model.Condition `json:"-"`
+	// URL is where people open a service or container.
+	URL string `json:"url,omitempty"`
 	model.GuestUse
 	model.GuestSetup
 	HAState   string   `json:"ha_state,omitempty"`
@@ -42,6 +45,8 @@ type Details struct {
 	ExitCode      *int     `json:"exit_code,omitempty"`
 	Restarts      *int     `json:"restarts,omitempty"`
 	RestartPolicy string   `json:"restart_policy,omitempty"`
+	// VersionOfImage is set for a container.
+	VersionOfImage model.ImageVersion `json:"-"`
 	// Applications are those of a guest or service that are outside containers and have a version, as "gitea 1.25.1".
 	Applications []string `json:"applications,omitempty"`
 	// Finished is set for a job of a stack that ended well, and Maintenance for a node in HA's maintenance mode.

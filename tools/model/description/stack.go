@@ -2,6 +2,7 @@ package description
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/model"
@@ -18,12 +19,18 @@ type Stack struct {
 	// Ports are the published ones and those at a container's own address, whether or not their containers run.
 	Ports     []string `json:"ports"`
 	Directory string   `json:"directory,omitempty"`
+
+	// HasDatabaseAtRisk is set if a container is known to keep one that recreating it would lose.
+	HasDatabaseAtRisk bool `json:"database_at_risk,omitempty"`
+
+	Condition model.Condition `json:"-"`
 }
 
 // StackOf sums up the containers of one stack.
 func StackOf(name string, containers []model.Container) Stack {
 	whole := model.StackOf(containers, name)
-	s := Stack{Name: name, State: whole.State, Ports: []string{}, Directory: strings.Join(show.Each(whole.WorkingDirs, whole.PathText), ", ")}
+	s := Stack{Name: name, State: whole.State, Condition: whole.Condition(), Ports: []string{}, Directory: strings.Join(show.Each(whole.WorkingDirs, whole.PathText), ", ")}
+	s.HasDatabaseAtRisk = slices.ContainsFunc(containers, model.Container.HasDatabaseAtRisk)
 	for _, service := range whole.Services {
 		if service.State == model.StackFinished || service.State == model.StackMissing {
 			continue
@@ -48,6 +55,11 @@ func StackOf(name string, containers []model.Container) Stack {
 	return s
 }
 
+// RemovedStack describes one that was taken down.
+func RemovedStack(name, directory string) Stack {
+	return Stack{Name: name, State: model.StackRemoved, Condition: model.ConditionOf(model.StackRemoved), Ports: []string{}, Directory: directory}
+}
+
 // portsOf includes those that a container outside the stack publishes for one of its members.
 func portsOf(c model.Container, members []model.Container) []model.ContainerPort {
 	if owner, _ := c.NetworkOwner(members); c.Via != nil && owner == nil && len(c.PublishedPorts()) == 0 {
@@ -56,27 +68,31 @@ func portsOf(c model.Container, members []model.Container) []model.ContainerPort
 	return c.PublishedPorts()
 }
 
-// Condition is its state, unless it runs with an unhealthy container.
-func (s Stack) Condition() string {
-	if s.State == model.StackRunning && s.Unhealthy > 0 {
-		return "unhealthy"
-	}
-	return s.State
+// StateText is its condition with the number of containers that run, as in "partial 2/3".
+func (s Stack) StateText() string {
+	return s.Condition.Text() + show.If(s.State != model.StackRemoved, fmt.Sprintf(" %d/%d", s.Running, s.Containers))
 }
 
-// Count says how many of its containers run, as in "2 of 3".
-func (s Stack) Count() string { return fmt.Sprintf("%d of %d", s.Running, s.Containers) }
+// RiskText is "" unless a database is known to be at risk.
+func (s Stack) RiskText() string { return show.If(s.HasDatabaseAtRisk, model.DatabaseAtRisk) }
 
 // IsAmiss reports whether it neither runs well nor has finished or was taken down.
 func (s Stack) IsAmiss() bool {
-	return s.Condition() != model.StackRunning && s.State != model.StackFinished && s.State != model.StackRemoved
+	return s.Condition.Warning() != "" && s.State != model.StackFinished && s.State != model.StackRemoved
 }
 
-// TallyStacks counts stacks by their conditions, as in "3 stacks: 1 down, 2 running".
-func TallyStacks(conditions []string) string {
-	var counts []string
-	for condition, same := range show.Groups(conditions, func(condition string) string { return condition }) {
-		counts = append(counts, fmt.Sprint(len(same), " ", condition))
+// TallyStacks counts stacks by their conditions, as in "3 stacks: 1 exited, 2 running". It counts the removed ones
+// apart, so that its first number is that of the screens which read no files.
+func TallyStacks(all []Stack) string {
+	present := show.Only(all, func(s Stack) bool { return s.State != model.StackRemoved })
+	if len(present) == 0 {
+		present = all
 	}
-	return show.Many(len(conditions), "stack") + ": " + strings.Join(counts, ", ")
+	var counts []string
+	for word, same := range show.Groups(present, func(s Stack) string { return s.Condition.Word() }) {
+		counts = append(counts, fmt.Sprint(len(same), " ", word))
+	}
+	removed := len(all) - len(present)
+	return show.Many(len(present), "stack") + ": " + strings.Join(counts, ", ") +
+		show.If(removed > 0, fmt.Sprintf(". %d more %s removed", removed, show.Either(removed == 1, "was", "were")))
 }

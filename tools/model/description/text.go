@@ -32,7 +32,7 @@ func (d Description) Headline() string {
 		label = capitalised(string(d.Kind)) + " " + label
 	}
 	state := show.Join(" for ", d.stateText(), show.Elapsed(d.UptimeS))
-	return label + ": " + show.Join(", ", state, d.maintenanceText(), d.Health, prefixed("locked for ", d.Lock), counted(len(d.Needs), "problem")) + "."
+	return label + ": " + show.Join(", ", state, prefixed("locked for ", d.Lock), counted(len(d.Needs), "problem")) + "."
 }
 
 // Fields returns the facts below the headline, problems first.
@@ -61,7 +61,7 @@ func (d Description) Fields() (fields []Field) {
 		add("Served by", d.Parent)
 	}
 	add("Image", d.Image)
-	add("Version", show.If(!strings.HasSuffix(d.Image, ":"+d.ImageVersion), d.ImageVersion))
+	add("Version", d.VersionOfImage.BesideImage())
 	add("Version", strings.Join(d.Applications, ", "))
 	add("Version", prefixed("Proxmox VE ", d.Version))
 	if d.Kind.IsGuest() {
@@ -70,6 +70,7 @@ func (d Description) Fields() (fields []Field) {
 		add("Address", AddressText(d.Addresses, d.AddressAgeS), d.AddressNote)
 		add("Networks", d.Networks...)
 	}
+	add("URL", show.If(!slices.Contains(d.Sites, d.URL), d.URL))
 	add("Network", show.Each(d.NICs, NIC.Text)...)
 	add("Ports", show.Few(d.Ports))
 	add(show.Either(d.MemoryUsedBytes == nil, "Size", "Usage"), d.usageText())
@@ -116,33 +117,14 @@ func AddressText(addresses []string, ageS *int64) string {
 	return show.Few(addresses)
 }
 
-// Condition is the state without counts or an exit code.
-func (d Details) Condition() string {
-	switch {
-	case d.Stack != nil:
-		return d.Stack.Condition()
-	case d.Kind == Container:
-		return model.ContainerSummary(d.State, d.Health, d.Finished)
-	}
-	return show.Join(", ", strings.ReplaceAll(d.State, "_", " "), d.maintenanceText())
-}
-
-func (d Details) maintenanceText() string { return show.If(d.Maintenance, "in maintenance mode") }
-
 func (d Details) stateText() string {
 	switch {
-	case d.Finished:
-		return model.StackFinished
 	case d.Stack != nil && d.Stack.Containers > 0:
-		return d.Stack.Count() + " running" + show.If(d.Stack.Unhealthy > 0, fmt.Sprintf(", %d unhealthy", d.Stack.Unhealthy))
-	case d.ExitCode != nil:
-		return fmt.Sprintf("%s (%d)", d.State, *d.ExitCode)
+		return d.Stack.StateText()
 	case d.Kind == topology.Site && d.Probe == nil:
 		return "not probed"
-	case d.State == model.Unknown:
-		return "state unknown"
 	}
-	return strings.ReplaceAll(d.State, "_", " ")
+	return d.Condition.Phrase()
 }
 
 func (d Details) usageText() string {
@@ -205,7 +187,8 @@ func (p Part) Summary() string {
 	if isPinned && !strings.Contains(image, ":") {
 		image = fmt.Sprintf("%s@%.12s", image, digest)
 	}
-	return show.Join(", ", p.stateText(), p.Health, image, prefixed(show.Either(len(ports) == 1, "port ", "ports "), first(3, ports)), first(1, p.Sites))
+	return show.Join(", ", p.stateText(), image, prefixed("version ", p.VersionOfImage.BesideImage()),
+		prefixed(show.Either(len(ports) == 1, "port ", "ports "), first(3, ports)), cmp.Or(first(1, p.Sites), p.URL))
 }
 
 // linesOf lists the contents of one kind, those that do not run first.
@@ -223,7 +206,7 @@ func (d Description) linesOf(kind topology.Kind) []string {
 }
 
 func (d Description) guestLines() (lines []string) {
-	for state, guests := range show.Groups(show.Only(d.Contents, func(p Part) bool { return p.Kind.IsGuest() }), func(p Part) string { return p.State }) {
+	for state, guests := range show.Groups(show.Only(d.Contents, func(p Part) bool { return p.Kind.IsGuest() }), func(p Part) string { return p.Condition.Text() }) {
 		lines = append(lines, fmt.Sprintf("%d %s: %s", len(guests), state, show.Few(show.Each(guests, func(p Part) string { return show.ID(p.Name) }))))
 	}
 	return lines

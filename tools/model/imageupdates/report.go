@@ -130,9 +130,12 @@ func OtherTables(r Report) []show.Table {
 	var t show.Table
 	for _, c := range r.OtherContainers {
 		t.Title = show.Either(r.OutdatedStacks == nil, "Containers", "Other containers") + ", oldest image first"
-		t.Columns = []string{"container", "host", "version", ">built", "status"}
+		t.Columns = []string{"container", "where", "version", ">built", "status"}
 		status := show.If(r.RegistriesOff == "" || c.Status != Unknown, statusWords[c.Status])
-		t.Rows = append(t.Rows, []string{c.Name, cmp.Or(c.GuestName, c.Text()), c.versionText(), c.ageText(), status})
+		if c.Status == Stopped {
+			status = c.of.Condition().Text()
+		}
+		t.Rows = append(t.Rows, []string{c.Name, c.Text(), c.versionText(), c.ageText(), status})
 	}
 	t = t.Noted(reasonNotes("Unknown for ", r.OtherContainers)...)
 	for _, gap := range r.NotSearched {
@@ -156,7 +159,9 @@ func reasonNotes(prefix string, containers []Container) (notes []string) {
 	return notes
 }
 
-func (c *Container) versionText() string { return cmp.Or(c.Version, c.ref.Tag) }
+func (c *Container) versionText() string {
+	return model.ImageVersion{Tag: c.of.Tag(), OfImage: c.Version}.Text()
+}
 
 func (c *Container) ageText() string {
 	if c.ImageAgeS == nil {

@@ -109,7 +109,7 @@ func OfStack(h services.Host, stack stackstate.Stack) []Claim {
 		claim := Claim{Port: c.Port.HostPort, PortEnd: c.Port.HostPortEnd, Protocol: procfs.Protocol(c.Port.Protocol), Kind: StackFile, Name: stack.Name, File: c.File}
 		switch name := show.ID(stack.Name); c.Reason {
 		case stackstate.TakenDown:
-			claim.Kind, claim.Reason = RemovedStack, "stack "+name+", which was taken down, publishes it"
+			claim.Kind, claim.Reason = RemovedStack, "stack "+name+", which was removed, publishes it"
 		case stackstate.NotApplied:
 			claim.Reason = "an unapplied edit of stack " + name + " gives it to " + show.ID(c.Service)
 		case stackstate.NoContainer:

@@ -80,31 +80,36 @@ func (p Protection) Risk() Risk {
 	return model.ValueOr(model.Find(p.Data, func(d Data) bool { return d.Risk != "" }), Data{}).Risk
 }
 
-// BackupText is the cell below the header "backup".
+// BackupText is the cell below the header "backup". Its colour marks it.
 func (p Protection) BackupText() string {
 	switch {
 	case p.Risk() != "":
-		return "! at risk"
+		return "at risk"
 	case p.InBackup == NotBackedUp:
-		return "! none"
-	case p.InBackup == PartlyBackedUp:
-		return "! partly"
+		return model.NoBackup
 	case p.InBackup == WithoutVolumes:
 		return "no volumes"
 	case p.InBackup != BackedUp || p.BackupAgeS == nil:
 		return string(p.InBackup)
 	case p.Weakness == model.BackupOnSameDisk:
-		return "! same disk"
-	case p.Weakness == model.BackupOverdue:
-		return "! " + show.Elapsed(p.BackupAgeS)
+		return "same disk"
 	}
-	return show.Elapsed(p.BackupAgeS)
+	return show.Ago(*p.BackupAgeS)
 }
+
+// Colour is set if some of the data is known to be in danger.
+func (p Protection) Colour() show.Colour {
+	isInDanger := p.Risk() != "" || p.InBackup == NotBackedUp || p.InBackup == PartlyBackedUp || p.InBackup == BackedUp && p.Weakness != ""
+	return show.Either(isInDanger, show.Yellow, "")
+}
+
+// RiskText is "" unless a database is at risk.
+func (p Protection) RiskText() string { return show.If(p.Risk() != "", model.DatabaseAtRisk) }
 
 // DataWarning says in a few words why the data could be lost, where there is no such header. It is "" if nothing is
 // known against the backup.
 func (p Protection) DataWarning() string {
-	risks := map[Risk]string{InContainer: "database at risk in the container", InAnonymousVolume: "database at risk in an anonymous volume"}
-	gaps := map[Coverage]string{NotBackedUp: "not backed up", PartlyBackedUp: "partly backed up", MaybeBackedUp: "backup unknown"}
-	return show.Join(", ", risks[p.Risk()], gaps[p.InBackup], p.Weakness.Text(p.BackupAgeS))
+	places := map[Risk]string{InContainer: " in the container", InAnonymousVolume: " in an anonymous volume"}
+	gaps := map[Coverage]string{NotBackedUp: model.NoBackup, PartlyBackedUp: "partly backed up", MaybeBackedUp: "backup unknown"}
+	return show.Join(", ", p.RiskText()+places[p.Risk()], gaps[p.InBackup], p.Weakness.Text(p.BackupAgeS))
 }

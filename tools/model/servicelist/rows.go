@@ -51,7 +51,8 @@ type Row struct {
 	Subject string `json:"-"`
 	Who     string `json:"-"`
 	// Endpoint is the address and port as people type them.
-	Endpoint string `json:"-"`
+	Endpoint  string          `json:"-"`
+	Condition model.Condition `json:"-"`
 
 	hostIndex int
 	// hasUnreadLANPorts is set for a running container with an address of its own, whose sockets were not read.
@@ -61,14 +62,14 @@ type Row struct {
 // Down reports whether the service does not run.
 func (r Row) Down() bool { return r.State != services.Running }
 
-// Condition is the state, or "unhealthy" for a container that runs and fails its health check.
-func (r Row) Condition() string { return show.Either(r.Unhealthy, "unhealthy", string(r.State)) }
+// StateText is the cell below the header "state".
+func (r Row) StateText() string { return r.Condition.Text() }
 
 // Rows returns what a query selects: first what does not run, then links, then other ports.
 func Rows(hosts []services.Host, q Query) []Row {
 	rows := []Row{}
 	for i, h := range hosts {
-		sharers := show.Only(h.Services, func(s services.Service) bool { return s.Container != nil && s.Container.Via != nil })
+		sharers := sharersIn(h)
 		for _, s := range h.Services {
 			for _, row := range rowsOf(h, s, sharers, q) {
 				if q.selects(h, s, row) {
@@ -82,7 +83,12 @@ func Rows(hosts []services.Host, q Query) []Row {
 	return rows
 }
 
-// rowsOf takes the containers of the host that use the network of another.
+// sharersIn returns the containers that use the network of another.
+func sharersIn(h services.Host) []services.Service {
+	return show.Only(h.Services, func(s services.Service) bool { return s.Container != nil && s.Container.Via != nil })
+}
+
+// rowsOf takes the result of [sharersIn].
 func rowsOf(h services.Host, s services.Service, sharers []services.Service, q Query) (rows []Row) {
 	var ports []services.Port
 	add := func(holder services.Service, p services.Port) *Row {
@@ -188,7 +194,7 @@ func listedPorts(s services.Service, q Query) []services.Port {
 func newRow(h services.Host, s, holder services.Service, p services.Port) Row {
 	row := Row{
 		Name: s.Name, Host: cmp.Or(h.Name, h.Who), VMID: h.VMID, Node: h.Node, Cluster: h.Cluster, Subject: h.Subject, Who: h.Who,
-		Kind: s.Kind, State: s.State, StartedAt: timestamp(s.StartedAt), LastSeenAt: timestamp(s.LastSeen),
+		Kind: s.Kind, State: s.State, Condition: s.Condition(), StartedAt: timestamp(s.StartedAt), LastSeenAt: timestamp(s.LastSeen),
 		Unhealthy: s.State == services.Running && s.Container != nil && s.Container.Health == "unhealthy",
 	}
 	if s.Container != nil && row.LastSeenAt == "" && (s.State == services.Stopped || s.State == services.Failed) {

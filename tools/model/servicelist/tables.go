@@ -13,7 +13,7 @@ import (
 // Tables shows the rows in groups, starting with what is not running.
 func Tables(rows []Row, now time.Time) (tables []show.Table) {
 	type rowColumn = column.Column[Row]
-	state := rowColumn{Name: "state"}
+	state := rowColumn{Name: "state", Value: Row.StateText}
 	up := rowColumn{Name: "up", Value: func(r Row) string { return age(r.StartedAt, now) }}
 	lastSeen := rowColumn{Name: "last_seen", Value: func(r Row) string { return show.If(r.LastSeenAt != "", age(r.LastSeenAt, now)+" ago") }}
 	reach := rowColumn{Name: "reach", Value: Row.ReachText}
@@ -31,7 +31,7 @@ func Tables(rows []Row, now time.Time) (tables []show.Table) {
 		}
 	}
 	add("Not running", inGroups(rows, down), state, lastSeen, port, address)
-	add("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }), rowColumn{Name: "state", Value: Row.Condition}, reach, port, address)
+	add("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }), state, reach, port, address)
 	rows = show.Only(rows, func(r Row) bool { return !r.Unhealthy })
 	add("Listening", inGroups(rows, linked, listening), up, reach, port, address)
 	add("No known port", inGroups(rows, portless), up)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/show"
 )
@@ -34,7 +35,7 @@ func TestRowsTakeOneLineEach(t *testing.T) {
 func TestUnhealthyShowsWithoutRoomForUptime(t *testing.T) {
 	row := Row{
 		Name: strings.Repeat("a", 40), Who: strings.Repeat("b", 20), State: services.Running, Unhealthy: true,
-		Port: 80, Reach: services.LAN, Link: "http://192.168.178.200",
+		Condition: model.ConditionOf("unhealthy"), Port: 80, Reach: services.LAN, Link: "http://192.168.178.200",
 	}
 	table, _ := show.Terminal{Width: 80}.Compact(Tables([]Row{row}, time.Time{})[0])
 	if !strings.Contains(strings.Join(table.Rows[0], " "), "unhealthy") {

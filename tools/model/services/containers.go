@@ -168,3 +168,11 @@ func (b *builder) heldByProxy(socket procfs.Socket) bool {
 func (s Service) IsPortProxy() bool {
 	return slices.ContainsFunc(s.Programs, func(name string) bool { return slices.Contains(proxies, name) })
 }
+
+// Condition is that of its container, if it has one.
+func (s Service) Condition() model.Condition {
+	if s.Container != nil {
+		return s.Container.Condition()
+	}
+	return model.ConditionOf(s.State)
+}

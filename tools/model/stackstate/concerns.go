@@ -103,7 +103,7 @@ func (c Concern) problem() (problem, fixes string) {
 	case FileNotFiltered:
 		return file + " may have " + value + ", and could not be filtered", "indent it by two spaces and keep to Compose's sections" + orRemedy
 	case UsesHostNetwork:
-		return "it was taken down, and uses the host's network", "bring the stack up"
+		return "it was removed, and uses the host's network", "bring the stack up"
 	}
 	return file + " has " + value + " whose value could not be read", "write it out" + orRemedy
 }

@@ -201,7 +201,7 @@ func nextPorts(m Member, p stackfiles.Project) []model.ContainerPort {
 // removed describes a stack from its past and its files.
 func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	s := Stack{
-		Stack:   description.Stack{Name: seen.Name, State: model.StackRemoved, Ports: []string{}, Directory: seen.Directory},
+		Stack:   description.RemovedStack(seen.Name, seen.Directory),
 		Removal: &model.StackRemoval{Directory: seen.Directory, Files: files, FilesUnchecked: !areFound, Volumes: f.volumesOf(seen)},
 		Former:  seen.Members, IsCompared: true,
 	}

@@ -31,7 +31,7 @@ func TestRemovedStacksAndTheirLookAlikes(t *testing.T) {
 		change func(m *machine)
 		want   string
 	}{
-		"taken down":         {func(m *machine) { m.down("shop") }, seen},
+		"was removed":        {func(m *machine) { m.down("shop") }, seen},
 		"years ago":          {func(m *machine) { m.down("shop"); m.seen[0].LastSeen = now.AddDate(-3, 0, 0) }, seen},
 		"stopped":            {func(m *machine) { m.containers[0].State, m.containers[1].State = parse.StateExited, parse.StateExited }, "down /opt/stacks/shop"},
 		"brought up again":   {func(m *machine) { m.down("shop"); m.run("shop", "db", "postgres:17", shopFile) }, "running /opt/stacks/shop"},

@@ -2,6 +2,12 @@
 // the map and the Mermaid diagram are views of it. It is pure.
 package topology
 
+import (
+	"cmp"
+
+	"pvelens/tools/model"
+)
+
 // A Model holds everything that a scan knows of a profile. Its text is sanitised, but untrusted.
 type Model struct {
 	// Items are in the order for display, each after its parent.
@@ -68,6 +74,8 @@ type Item struct {
 	Cluster string
 	VMID    int
 	State   State
+	// Condition is what a screen prints for State. It is zero if State is already in the right word.
+	Condition model.Condition
 	// Runtime is set for a stack or service whose name another runtime on its machine also uses.
 	Runtime string
 	// Address is the main one of a machine, a container's own on the LAN, or that of a network with its prefix length.
@@ -104,6 +112,9 @@ type Item struct {
 	// NotInspected says why the contents of a machine are not fully known.
 	NotInspected string
 }
+
+// Shown is its state as screens print it.
+func (i Item) Shown() model.Condition { return cmp.Or(i.Condition, model.ConditionOf(i.State)) }
 
 // A Role says what a server is to its client.
 type Role string

@@ -54,9 +54,9 @@ func TestBackupsForPeople(t *testing.T) {
 		first    string
 		needs    bool
 	}{
-		`{}`:                    {"Backups: 15 of 19 up to date, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up. CT 107 (vaultwarden) needs attention.", "CT 107 (vaultwarden) 19 days ago ! --------------", true},
-		`{"guest":"paperless"}`: {"CT 106 (paperless): last backup today.", "CT 106 (paperless) today ■x■■■■■■■■■■■■", false},
-		`{"guest":"debian-13"}`: {"CT 900 (debian-13): last backup today.", "CT 900 (debian-13) today ■x■■■■■■■■■■■■", false}, // a template, when it is asked for
+		`{}`:                    {"Backups: 15 of 19 fresh, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up. CT 107 (vaultwarden) needs attention.", "CT 107 (vaultwarden) 19 days ago ! --------------", true},
+		`{"guest":"paperless"}`: {"CT 106 (paperless): last backup 17 hours ago.", "CT 106 (paperless) 17 hours ago ■x■■■■■■■■■■■■", false},
+		`{"guest":"debian-13"}`: {"CT 900 (debian-13): last backup 17 hours ago.", "CT 900 (debian-13) 17 hours ago ■x■■■■■■■■■■■■", false}, // a template, when it is asked for
 	} {
 		r, err := backups.BackupsTool.Call(t.Context(), env, []byte(args))
 		if err != nil {

@@ -36,7 +36,7 @@ func TestEvacuationScreenLabelsItsParts(t *testing.T) {
 	for _, table := range harness.MustCall[*judge.EvacuationPlan](t, env, "plan_node_evacuation", `{"node":"pve2"}`).Tables() {
 		text = slices.Concat(text, table.Columns, table.Notes)
 	}
-	for _, want := range []string{"CT 107 (vaultwarden): restarts the container", "memory fits"} {
+	for _, want := range []string{"CT 107 (vaultwarden): restarts the guest", "memory fits"} {
 		if !strings.Contains(strings.Join(text, "\n"), want) {
 			t.Errorf("no %q in %q", want, text)
 		}

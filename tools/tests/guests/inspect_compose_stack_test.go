@@ -84,7 +84,7 @@ func TestStackInAVM(t *testing.T) {
 	env := collecttest.Replay(t, harness.Recorded("docker-zoo"), fixtures.Options{})
 	s := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"guest":"402","project":"media"}`)
 	for _, m := range s.Mounts {
-		if m.InBackup != model.BackupNo || m.Type == "volume" && !strings.Contains(m.Reason, "no backup was found on any storage; the guest is not in any backup job") {
+		if m.InBackup != model.BackupNo || m.Type == "volume" && !strings.Contains(m.Reason, "no backup exists; the guest is not in any backup job") {
 			t.Errorf("%+v", m)
 		}
 	}

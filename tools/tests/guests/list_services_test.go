@@ -29,7 +29,7 @@ func TestServicesIncludeThoseThatShouldRun(t *testing.T) {
 		"nic-hang-healthy":        nil,
 	} {
 		down := show.Only(servicesOf(t, scenario, `{"detail":"detailed"}`).Items, servicelist.Row.Down)
-		got := slices.Sorted(slices.Values(show.Each(down, func(r servicelist.Row) string { return r.Name + " " + r.Condition() })))
+		got := slices.Sorted(slices.Values(show.Each(down, func(r servicelist.Row) string { return r.Name + " " + r.StateText() })))
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: not running: %v, want %v", scenario, got, want)
 		}

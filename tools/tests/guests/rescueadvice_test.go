@@ -13,7 +13,7 @@ import (
 func TestTheNextStepOfAnOutageRescuesADatabaseFirst(t *testing.T) {
 	t.Parallel()
 	const (
-		warning = "Do not update, recreate or remove wiki yet: it keeps the database /app/data/db.sqlite3 in its own layer."
+		warning = "Do not update, recreate or remove wiki yet: it keeps the database /app/data/db.sqlite3 in the container itself."
 		rescue  = "docker export wiki"
 	)
 	for name, c := range map[string]struct {

@@ -43,7 +43,7 @@ func TestStoredStateFollowsANodeIntoItsCluster(t *testing.T) {
 
 	w.sc = inCluster(t, "probes-container-removed")
 	w.expect(outage, "")
-	if after := sites(); after != before || !strings.Contains(after, "was taken down") {
+	if after := sites(); after != before || !strings.Contains(after, "was removed") {
 		t.Errorf("alone: %s\nin a cluster: %s", before, after)
 	}
 	if pauses, _ := folder.Pauses(now); len(pauses) != 1 || pauses[0].Place != "grove/guest/104" {

@@ -45,7 +45,7 @@ func TestTheAlertAndItsEndLeaveWithTheirProbesWhileSSHHangs(t *testing.T) {
 func TestEveryTransitionIsSentWithoutSSH(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["shop"] = partRemoved
-		m.expectAfter(3*time.Minute, "^buy.example.org .*its stack shop was taken down")
+		m.expectAfter(3*time.Minute, "^buy.example.org .*its stack shop was removed")
 		m.spoil, m.containers["shop"] = withoutSSH, partRuns
 		m.expectAfter(time.Minute, "^buy.example.org is back", "unreachable over SSH")
 		m.responses[shopSite] = "500"
@@ -350,7 +350,7 @@ func TestAnUpdateThatADiagnosisCatchesHalfwayIsNotBelieved(t *testing.T) {
 			m.responses[shopSite] = response
 			m.expectAfter(5*time.Minute, want...)
 			saysRemoved := func(p history.Piece) bool {
-				return strings.Contains(p.Sentence(), "removed") || strings.Contains(p.Sentence(), "taken down")
+				return strings.Contains(p.Sentence(), "removed") || strings.Contains(p.Sentence(), "was removed")
 			}
 			if slices.ContainsFunc(m.pieces, saysRemoved) {
 				t.Errorf("sent %v", m.pieces)
@@ -362,7 +362,7 @@ func TestAnUpdateThatADiagnosisCatchesHalfwayIsNotBelieved(t *testing.T) {
 func TestACauseThatNoLongerHoldsIsCorrectedOnce(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["shop"] = partRemoved
-		m.expectAfter(time.Minute, "^buy.example.org .*its stack shop was taken down")
+		m.expectAfter(time.Minute, "^buy.example.org .*its stack shop was removed")
 		m.containers["shop"] = partCrashed
 		m.expectAfter(2*time.Hour, "^buy.example.org [^\n]*exited with code 1[^\n]*\nNext: [^\n]*$")
 		m.expectPast(shopSite, "up .*\ndown .*exited with code 1.*")

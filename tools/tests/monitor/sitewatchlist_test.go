@@ -45,7 +45,7 @@ func TestComposeDownOfALabelledSiteIsOneMessage(t *testing.T) {
 	r := newModelRun(t)
 	r.containers["jobs"] = partRemoved
 	r.expectMessage("jobs.example.org is down\n" +
-		"jobs.example.org is down, because its stack jobs was taken down.\n" +
+		"jobs.example.org is down, because its stack jobs was removed.\n" +
 		"Next: Restore or start what is missing. If this is intended, retire the site: pvelens accept SITE_DOWN:jobs.example.org")
 	r.expectMessage("")
 	r.clock += 2*time.Hour + 42*time.Minute
@@ -58,7 +58,7 @@ func TestOneMessageNamesEveryRemovedContainer(t *testing.T) {
 	r := newModelRun(t)
 	r.containers["shop"], r.containers["vault"] = partRemoved, partRemoved
 	r.expectMessage("buy.example.org and 1 other site are down\n" +
-		"buy.example.org and vault.example.org are down, because stack shop in CT 103 (apps) was taken down, and stack vault in CT 103 (apps) was taken down.\n" +
+		"buy.example.org and vault.example.org are down, because stack shop in CT 103 (apps) was removed, and stack vault in CT 103 (apps) was removed.\n" +
 		"Next: Restore or start what is missing. If this is intended, retire the sites: pvelens accept SITE_DOWN:buy.example.org SITE_DOWN:vault.example.org")
 }
 

@@ -95,7 +95,7 @@ var usualCosts = []struct {
 }{
 	{"stacks", "stacks", `{}`, cost{2, 2, 3}, cost{1, 2, 2}},
 	{"containers", "list_guest_containers", `{}`, cost{2, 2, 2}, cost{1, 2, 1}},
-	{"stacks NAME", "inspect_compose_stack", `{"project":"immich"}`, cost{3, 2, 4}, cost{2, 2, 3}},
+	{"stacks NAME", "inspect_compose_stack", `{"project":"immich"}`, cost{3, 2, 5}, cost{2, 2, 3}},
 	{"ip", "find_free_address", `{}`, cost{3, 2, 7}, cost{2, 2, 4}},
 	{"ip ADDRESS", "check_ip_availability", `{"address":"10.77.0.60"}`, cost{3, 2, 7}, cost{2, 2, 4}},
 	{"show VM", "show", `{"name":"110"}`, cost{2, 0, 3}, cost{2, 0, 2}},

@@ -47,7 +47,7 @@ homelab
 	storage_health {}: 1 critical (nvme0n1 on pve2) | has 4% of its rated life left | "health":"critical"
 	recent_tasks {}: 2 of 11 tasks failed, most recently acmerenew on pve1 at 2026-11-29T03:13:00Z
 	what_changed {}: "about":["CT 106 (paperless)"],"what":"containers started"
-	backup_coverage {}: 15 of 19 up to date, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up | CT 107 (vaultwarden): the last backup
+	backup_coverage {}: 15 of 19 fresh, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up | CT 107 (vaultwarden): the last backup
 	plan_node_evacuation {"node":"pve1"}: Do not evacuate or reboot pve1 now: the cluster would lose quorum | "possible":"no"
 	plan_node_evacuation {"node":"pve2","migrate":false}: Do not reboot pve2 now | Not started after a reboot: CT 114 (forgejo)
 	pending_updates {}: Updates available on pve1, pve2. | unknown on pve3 | reboot on pve2
@@ -72,14 +72,14 @@ trouble
 	list_storage {}: Inactive: 4 storages. | local on w1, 96.9% | thin pool metadata is 93.8% full
 	list_snapshots {}: (ct-local-snap): snapshot alt is 40 days old. | stuck in state prepare
 	storage_health {}: 6 critical | tank on w1 | "health":"critical"
-	backup_coverage {}: 11 of 33 up to date, 20 stale | (vm-live): the last backup on nas is 10 days old
+	backup_coverage {}: 11 of 33 fresh, 20 stale | (vm-live): the last backup on nas is 10 days old
 	plan_node_evacuation {"node":"w1"}: Do not evacuate or reboot w1 now: the cluster would lose quorum | Ceph is degraded
 pvestatd-dead
 	get_node_capacity {}: unknown on pve1, pve2, pve3
 	list_guests {}: "running":3 | "unknown":
 	list_storage {}: Usage is unknown.
 	storage_health {}: 3 unknown | "health":"unknown"
-	backup_coverage {}: 0 of 15 up to date, 15 unknown
+	backup_coverage {}: 0 of 15 fresh, 15 unknown
 `
 
 // Whoever reads but the beginning of an answer at its defaults knows the answer.

@@ -113,6 +113,6 @@ func TestOverviewTellsRuntimesApart(t *testing.T) {
 	const base = "guest-docker-and-podman"
 	sc := scenarios.Variant(t, base, edited(t, base, []string{"pva/lxc-docker-ps+105.out", "pva/lxc-docker-inspect+105.out"},
 		"alone", "shop_web_1", `"project":"","service":"","number":""`, `"project":"shop","service":"web","number":"1"`))
-	expectOverview(t, sc, "", "stack shop (docker) shop_web_1 (docker)", "stack shop (podman) shop_web_1 (podman, degraded)")
+	expectOverview(t, sc, "", "stack shop (docker) shop_web_1 (docker)", "stack shop (podman, unhealthy) shop_web_1 (podman, unhealthy)")
 	expectOverview(t, sc, "stack/105/shop/docker", "1 service would stop", `"open_problems":0`, "!podman")
 }

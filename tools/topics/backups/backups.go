@@ -104,7 +104,7 @@ func (g GuestBackup) missing() bool {
 }
 
 func (g GuestBackup) headline() string {
-	text := g.Label() + ": last backup " + g.Last() + show.If(g.Verdict == model.BackupLate, " (late)")
+	text := g.Label() + ": " + show.If(g.LastText() != model.NoBackup, "last backup ") + g.LastText() + show.If(g.Verdict == model.BackupLate, " (late)")
 	if len(g.ExcludedVolumes) > 0 {
 		text += "; " + show.Many(len(g.ExcludedVolumes), "volume") + " not backed up"
 	}

@@ -60,9 +60,10 @@ var backupColumns = column.List[GuestBackup]{
 	{Name: "node", Placement: column.OnRequest},
 	{
 		Name: "verdict", Header: "state", Also: "status", Placement: column.OnRequest,
+		Value: GuestBackup.VerdictText, Words: func(g GuestBackup) []string { return []string{g.Verdict} },
 		Choices: []string{model.BackupFresh, model.BackupLate, model.BackupRecent, model.BackupStale, model.BackupNever, model.Unknown},
 	},
-	{Name: "last_backup", Also: "age last", Placement: column.Always, Value: GuestBackup.Last, Age: GuestBackup.age, Colour: GuestBackup.colour},
+	{Name: "last_backup", Also: "age last", Placement: column.Always, Value: GuestBackup.LastText, Age: GuestBackup.age, Colour: GuestBackup.colour},
 	{Name: "without", Placement: column.Always, Value: GuestBackup.leftOut},
 	{Name: "calendar", Placement: column.Key, Value: GuestBackup.calendar},
 	{Name: "copies", Placement: column.Key, Value: GuestBackup.copies},
@@ -97,10 +98,10 @@ func (g GuestBackup) age() *int64 {
 	return g.NewestAgeS
 }
 
-// colour is that of the first finding, which is the worst.
+// colour is that of the first finding, which is the worst. A new guest without a backup has none, but is marked too.
 func (g GuestBackup) colour() show.Colour {
 	if len(g.problems) == 0 {
-		return ""
+		return show.Either(g.missing(), show.Yellow, "")
 	}
 	return g.problems[0].Severity.Colour()
 }
@@ -111,8 +112,8 @@ func (l *Backups) calendarTable() show.Table {
 		title += " In no enabled job: " + show.Few(show.Each(jobless, GuestBackup.name)) + "."
 	}
 	rows := l.matched
-	if !l.view.IsOrdered() { // a missing backup comes first even without a warning
-		rows = show.ProblemsFirst(rows, func(g GuestBackup) bool { return g.missing() || g.colour() != "" })
+	if !l.view.IsOrdered() {
+		rows = show.ProblemsFirst(rows, func(g GuestBackup) bool { return g.colour() != "" })
 	}
 	rows, _ = show.Cut(rows, l.offset, l.limit)
 	t := column.ShowInOrder(backupColumns, l.view, title, rows).Noted(toolkit.PageNote(l.Page, "guests"))
@@ -160,6 +161,8 @@ func (g GuestBackup) copies() string {
 	switch {
 	case len(g.Locations) == 0:
 		return cmp.Or(count, "?")
+	case g.Weakness == model.BackupOnSameDisk:
+		return count + ", same disk"
 	case g.SurvivesNodeLoss == model.BackupYes:
 		return count + ", off-node"
 	case g.SurvivesNodeLoss == model.BackupNo:

@@ -3,7 +3,6 @@ package containers
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/tools/collect/docker"
@@ -11,7 +10,6 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
-	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/ports"
 	"pvelens/tools/parse"
 	"pvelens/tools/session"
@@ -22,13 +20,11 @@ import (
 // A containerRow is a container with what its columns take from elsewhere.
 type containerRow struct {
 	model.Container
-	node       string
-	ports      []string
-	version    string // of its image's label
-	hasImage   bool   // the image's labels were read
-	isFinished bool   // it is a job that ended well
-	endedS     *int64 // the time since it stopped
-	colour     show.Colour
+	node    string
+	ports   []string
+	version model.ImageVersion
+	endedS  *int64 // the time since it stopped
+	colour  show.Colour
 }
 
 var containerColumns = column.List[containerRow]{
@@ -38,7 +34,7 @@ var containerColumns = column.List[containerRow]{
 	{Name: "where", Also: "guest host", Placement: column.Always, Value: containerRow.Text, Words: func(c containerRow) []string { return machineWords(c.Where) }},
 	{Name: "node", Placement: column.OnRequest, Value: func(c containerRow) string { return c.node }},
 	{
-		Name: "state", Also: "status", Placement: column.Always, Value: containerRow.condition, Words: containerRow.stateWords,
+		Name: "state", Also: "status", Placement: column.Always, Value: containerRow.stateText, Words: containerRow.stateWords,
 		Choices: strings.Fields("running healthy unhealthy starting restarting exited stopped finished created paused stopping removing dead"),
 		Colour:  func(c containerRow) show.Colour { return c.colour },
 	},
@@ -48,8 +44,8 @@ var containerColumns = column.List[containerRow]{
 	},
 	{
 		Name: "version", Placement: column.Key, Partial: true,
-		Words: func(c containerRow) []string { return []string{c.version, c.Tag()} }, // a list may show either
-		Value: func(c containerRow) string { return cmp.Or(c.version, c.Tag()) },
+		Words: func(c containerRow) []string { return []string{c.version.OfImage, c.version.Tag} },
+		Value: func(c containerRow) string { return c.version.Text() },
 	},
 	{
 		Name: "ports", Placement: column.Key, Value: containerRow.portsCell,
@@ -67,9 +63,7 @@ var containerColumns = column.List[containerRow]{
 	{Name: "mappings", Partial: true, Value: containerRow.PortsText},
 	{Name: "restarts"},
 	{Name: "restart_policy", Header: "policy", Also: "restart", Known: containerRow.isInspected},
-	{Name: "notes", Partial: true, Value: func(c containerRow) string {
-		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
-	}},
+	{Name: "notes", Partial: true, Value: containerRow.Notes},
 	{Name: "tag", Placement: column.OnRequest, Partial: true, Value: func(c containerRow) string { return c.Tag() }},
 	{Name: "networks", Placement: column.OnRequest, Partial: true, Known: containerRow.isInspected, Words: containerRow.networkNames},
 	{Name: "address", Also: "ip", Placement: column.OnRequest, Known: containerRow.isInspected, Words: containerRow.addresses},
@@ -89,23 +83,19 @@ type containerKey struct {
 
 func keyOf(c model.Container) containerKey { return containerKey{c.Where, c.ID, c.Name} }
 
-// containerRows reads the images only if their versions were asked for. Otherwise, it takes those that are remembered.
+// containerRows has the versions of images only for a screen, which has a view.
 func containerRows(s *session.Session, view *column.View, places []*docker.DockerPlace) []containerRow {
-	var versions imagecheck.KnownVersions
+	versionOf := imagecheck.KnownVersions{}.Of
 	switch {
-	case view.Names("version"):
-		versions = imagecheck.ReadVersions(s, places)
-	case view.IsWide():
-		versions = imagecheck.ReadVersions(s.Isolated(), places)
-	case view != nil:
-		versions = imagecheck.RememberedVersions(s)
+	case view.Names("version"): // a failure to read them is reported
+		versionOf = imagecheck.ReadVersions(s, places).Of
+	case view != nil && view.Needs("version"):
+		versionOf = imagecheck.StartReading(s, places, nil)
 	}
 	rows := map[containerKey]containerRow{}
 	for _, p := range places {
-		finished := model.FinishedJobs(p.Containers)
 		for _, c := range p.Containers {
-			row := containerRow{Container: c, node: p.Place.Node, isFinished: finished[c.Name]}
-			row.version, row.hasImage = versions.Of(c)
+			row := containerRow{Container: c, node: p.Place.Node, version: versionOf(c)}
 			row.ports = portsOnMachine(c)
 			if hasEnded(c) && c.Told != nil && c.Told.Finished != nil {
 				row.endedS = show.AgeS(s.Judged, c.Told.Finished.Unix())
@@ -140,35 +130,13 @@ func (c containerRow) endedText() string {
 	return show.Ago(*c.endedS)
 }
 
-// containerCondition is a container's state and health in one short cell.
-func containerCondition(c model.Container) string {
-	switch {
-	case c.State == parse.StateRunning && slices.Contains([]string{"healthy", "unhealthy", "starting"}, c.Health):
-		return c.Health
-	case c.State == parse.StateRestarting:
-		return c.State
-	}
-	return c.StateText()
-}
-
-func (c containerRow) condition() string {
-	if c.isFinished {
-		return model.StackFinished
-	}
-	return containerCondition(c.Container)
-}
+func (c containerRow) stateText() string { return c.Condition().Text() }
 
 // summary is the word under which the headline counts a container.
-func (c containerRow) summary() string {
-	return model.ContainerSummary(c.State, c.Health, c.isFinished)
-}
+func (c containerRow) summary() string { return c.Condition().Kind() }
 
 func (c containerRow) stateWords() []string {
 	return []string{c.summary(), c.State, show.If(c.State == parse.StateRunning, c.Health), show.If(c.State == parse.StateExited, model.Stopped)}
-}
-
-func (c containerRow) mayHideVersion() bool {
-	return !c.hasImage && c.ImageID != "" && c.UID == "" && !imagetags.IsVersion(c.Tag())
 }
 
 // portsOnMachine lists the ports that a container publishes, itself or via another, or has at an address of its own.

@@ -36,14 +36,14 @@ import (
 
 type inspectComposeStackIn struct {
 	toolkit.Common
-	Project string         `json:"project,omitempty" help:"project or GUEST/PROJECT; default: the only one" pos:"true"`
+	Project string         `json:"project,omitempty" help:"stack or GUEST/STACK; default: the only one" pos:"true"`
 	Guest   inventory.Text `json:"guest,omitempty" help:"guest it runs in; default: search all guests"`
 	Host    string         `json:"host,omitempty" help:"Docker host it runs on"`
 }
 
 // InspectComposeStackTool is the tool inspect_compose_stack.
 var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a Compose stack",
-	"Shows one Docker Compose project: the state of its services, differences from its files, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
+	"Shows one Compose stack: the state of its services, differences from its files, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
 	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise, EarlyReads: []*docker.EarlyRead{composefiles.EarlySearch}},
 	func(s *session.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		search := NewStackSearch(s)
@@ -67,6 +67,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 			}
 			return nil, err
 		}
+		versionOf := imagecheck.StartReading(s, []*docker.DockerPlace{p}, func(c model.Container) bool { return c.Project == project })
 		p = survey.WithSharedPorts(s, survey.WithLANAddresses(s, []*docker.DockerPlace{p}))[0]
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p, project), toolkit.JudgeOf(s))
 		for _, stack := range stackread.Of(s, []*docker.DockerPlace{p}, composefiles.WaitBriefly)[0].Stacks {
@@ -75,13 +76,8 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 				out.Note = show.Join(". ", out.Note, applyingNote(s, p, stack))
 			}
 		}
-		versions := imagecheck.RememberedVersions(s)
-		if s.Detailed { // reading the images takes a further round
-			members := show.Only(model.Containers(p.RuntimeAnswer), func(c model.Container) bool { return c.Project == project })
-			versions = imageVersionsOf(s, []*docker.DockerPlace{p}, members)
-		}
 		for _, service := range out.Services {
-			setImageVersions(service.Containers, versions)
+			setImageVersions(service.Containers, versionOf)
 		}
 		portusers.Advise(s, out.Findings, nil)
 		out.Note = show.Join(". ", out.Note, search.ReportOnly([]*docker.DockerPlace{p}, places))
@@ -204,12 +200,12 @@ func chooseStack(places []*docker.DockerPlace, project string, named, isFiltered
 	}
 	isDenied := func(p *docker.DockerPlace) bool { return p.Place.Status == model.PlaceNoRights && p.Err != nil }
 	if denied := slices.IndexFunc(places, isDenied); denied >= 0 && all == nil {
-		return nil, "", session.Wrapf(places[denied].Err, "Compose projects could not be listed")
+		return nil, "", session.Wrapf(places[denied].Err, "stacks could not be listed")
 	}
-	e := session.Errorf(show.NotFound, "%s", show.Join("; ", "no Compose project "+cmp.Or(project, "found"), unasked))
+	e := session.Errorf(show.NotFound, "%s", show.Join("; ", "no stack "+cmp.Or(project, "found"), unasked))
 	hint := "list_guest_containers shows what runs where"
 	if all != nil {
-		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available projects: "+names(all))
+		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available stacks: "+names(all))
 	}
 	return nil, "", e.Seeking(SoughtIn(places, userinput.KindStack, project)).WithHint("%s; %s", WhyStackIsUnseen(places, project), hint)
 }

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
+	"pvelens/tools/collect/imagecheck"
 	"pvelens/tools/collect/inventory"
 	"pvelens/tools/collect/portusers"
 	"pvelens/tools/collect/survey"
@@ -108,12 +109,12 @@ func (in listGuestContainersIn) places(s *session.Session) ([]*docker.DockerPlac
 // A Filter chooses containers: what is set must fit. Texts compare without
 // regard to case; Project and State as a whole, the others as a part.
 type Filter struct {
-	Text     string `json:"text,omitempty" help:"match name, image, project, service or port"`
+	Text     string `json:"text,omitempty" help:"match name, image, stack, service or port"`
 	Port     int    `json:"port,omitempty" help:"published port" min:"1" max:"65535"`
 	Protocol string `json:"protocol,omitempty" help:"protocol of the port" enum:"tcp,udp,sctp"`
 	State    string `json:"state,omitempty" help:"container state" enum:"created,running,paused,restarting,stopping,removing,exited,dead"`
 	Health   string `json:"health,omitempty" help:"health status; none: no health check" enum:"healthy,unhealthy,starting,none"`
-	Project  string `json:"project,omitempty" help:"Compose project"`
+	Project  string `json:"project,omitempty" help:"Compose stack"`
 	Name     string `json:"name,omitempty" help:"text in the name"`
 	Image    string `json:"image,omitempty" help:"text in the image"`
 }
@@ -147,7 +148,7 @@ func (f Filter) nearMisses(all []model.Container) string {
 	})
 	others = show.ProblemsFirst(others, func(c model.Container) bool { return c.State != parse.StateExited })
 	texts := show.Each(others, func(c model.Container) string {
-		return show.ID(c.Name) + show.Either(c.State == parse.StateExited, " has ", " is ") + containerCondition(c)
+		return show.ID(c.Name) + " " + c.Condition().Predicate()
 	})
 	return show.If(len(texts) > 0, "But "+show.Few(texts)+".")
 }
@@ -202,9 +203,9 @@ func (l *ContainerList) dropUnasked() {
 
 // ListGuestContainersTool is the tool list_guest_containers.
 var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or find Docker containers",
-	"Lists Docker and Podman containers in guests and on Docker hosts, with state, health, image, ports and Compose project. "+
+	"Lists Docker and Podman containers in guests and on Docker hosts, with state, health, image, ports and Compose stack. "+
 		"Use it to find where a container runs or what publishes a port; not_searched names guests that could not be inspected. "+
-		"For a project's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
+		"For a stack's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
 	toolkit.Policy[listGuestContainersIn, *ContainerList]{
 		MaxBytes:    toolkit.MaxList,
 		FirstToGo:   "Places:2 NotSearched:5 Findings:20 Items:1",
@@ -240,12 +241,12 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		all := model.Containers(answers...)
 		out.view.Exist("stack", show.Each(all, func(c model.Container) string { return c.Project }))
 		if out.Note == "" && in.Text != "" && !slices.ContainsFunc(all, in.InText) {
-			out.Note = cmp.Or(lookup.Recall(s, in.Text), "no name, image, project or service contains "+show.Quote(in.Text))
+			out.Note = cmp.Or(lookup.Recall(s, in.Text), "no name, image, stack or service contains "+show.Quote(in.Text))
 		}
 		if s.IsComplete() {
 			projects := show.Each(all, func(c model.Container) string { return c.Project })
 			projects = append(projects, show.Each(projects, runtimes.NativeName)...)
-			if err := lookup.RequireName("Compose project", in.Project, projects); err != nil {
+			if err := lookup.RequireName("stack", in.Project, projects); err != nil {
 				return nil, session.AsError(err).Seeking(SoughtIn(places, userinput.KindStack, in.Project))
 			}
 		}
@@ -267,7 +268,10 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.rows, _ = show.Cut(chosen, in.Offset, in.Limit)
 		if s.Detailed || in.Text+in.Name != "" && len(rows) == 1 {
-			setImageVersions(out.Items, imageVersionsOf(s, places, out.Items))
+			isListed := func(c model.Container) bool {
+				return slices.ContainsFunc(out.Items, func(item model.Container) bool { return keyOf(item) == keyOf(c) })
+			}
+			setImageVersions(out.Items, imagecheck.StartReading(s, places, isListed))
 		}
 		for i := range out.Items { // the user or namespace has its own field
 			c := &out.Items[i]

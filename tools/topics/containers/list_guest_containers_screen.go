@@ -27,10 +27,6 @@ func (l *ContainerList) Tables() []show.Table {
 	if !l.view.Names("ended") && !l.view.IsWide() && !l.view.HasColumns() {
 		containers = containers.Noted(stoppedNote(rows))
 	}
-	showsTags := l.view.Needs("version") && slices.Contains(containers.KeyColumns, "version")
-	if showsTags && slices.ContainsFunc(rows, containerRow.mayHideVersion) && !l.view.Names("version") && !l.view.IsWide() {
-		containers = containers.Noted("For the versions behind tags such as latest, run `pvelens containers --version`.")
-	}
 	anyListed := slices.ContainsFunc(l.Places, func(p model.ContainerPlace) bool { return p.Status == model.PlaceOK })
 	if !anyListed {
 		containers.Title = "No container runtime was read."

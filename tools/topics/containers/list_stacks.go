@@ -25,7 +25,7 @@ var ListStacksTool = toolkit.Define("list_stacks", "List Compose stacks",
 	func(s *session.Session, in listStacksIn) (*stackList, error) {
 		out, err := listStacks(s, stacksIn{Stack: in.Stack, Guest: in.Guest, Host: in.Host, PagedForPeople: toolkit.PagedForPeople(in.Paged)})
 		if err == nil && in.Stack != "" && out.Total == 0 && s.IsComplete() {
-			return nil, session.Errorf(show.NotFound, "no Compose project %s", show.ID(in.Stack)).WithHint("list the stacks without a name")
+			return nil, session.Errorf(show.NotFound, "no stack %s", show.ID(in.Stack)).WithHint("list the stacks without a name")
 		}
 		if err == nil && toolkit.InBrief(s) {
 			for i, row := range out.Items {

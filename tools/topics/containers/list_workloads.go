@@ -32,7 +32,7 @@ type ListWorkloadsIn struct {
 	toolkit.Common
 	Subject inventory.Text `json:"subject,omitempty" help:"guest, node or Docker host; default: all" pos:"true"`
 	Topic   string         `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners,volumes,images" default:"usage" pos:"true"`
-	Name    string         `json:"name,omitempty" help:"only this service, container, project or job"`
+	Name    string         `json:"name,omitempty" help:"only this service, container, stack or job"`
 	By      string         `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
 	Unused  bool           `json:"unused,omitempty" help:"only volumes or images without a container"`
 	Sizes   bool           `json:"sizes,omitempty" help:"measure volumes or images (slow)"`

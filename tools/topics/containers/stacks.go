@@ -2,7 +2,6 @@ package containers
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,7 +30,7 @@ type stacksIn struct {
 	Guest inventory.Text `json:"guest,omitempty" help:"only in this guest"`
 	Host  string         `json:"host,omitempty" help:"only on this Docker host"`
 	Node  string         `json:"node,omitempty" help:"only on this node"`
-	State string         `json:"state,omitempty" help:"only in this state" enum:"running,unhealthy,partial,restarting,down,stopped,paused,finished,removed,unknown"`
+	State string         `json:"state,omitempty" help:"only in this state" enum:"running,unhealthy,partial,restarting,exited,created,down,stopped,paused,finished,removed,unknown"`
 	toolkit.PagedForPeople
 }
 
@@ -41,7 +40,7 @@ func (in stacksIn) names(stack string) bool {
 
 func (in stacksIn) hasState(stack stackRow) bool {
 	state := show.Either(in.State == model.Stopped, model.StackDown, in.State)
-	return state == "" || state == stack.State || state == stack.Condition()
+	return state == "" || state == stack.State || state == stack.Condition.Word()
 }
 
 // stackList is the result of stacks. NotSearched names the machines that may have further ones.
@@ -92,12 +91,10 @@ var stackColumns = column.List[stackRow]{
 	{Name: "guest", Also: "where host", Placement: column.Always, Value: stackRow.Text, Words: func(r stackRow) []string { return machineWords(r.Where) }},
 	{Name: "node", Placement: column.OnRequest},
 	{
-		Name: "state", Also: "status", Placement: column.Always, Choices: strings.Fields("running unhealthy partial restarting down stopped paused finished removed unknown"),
-		Value: func(r stackRow) string {
-			return r.Condition() + show.If(!r.isRemoved(), fmt.Sprintf(" %d/%d", r.Running, r.Containers))
-		},
+		Name: "state", Also: "status", Placement: column.Always, Choices: strings.Fields("running unhealthy partial restarting exited created down stopped paused finished removed unknown"),
+		Value: stackRow.StateText,
 		Words: func(r stackRow) []string {
-			return []string{r.Condition(), r.State, show.If(r.State == model.StackDown, model.Stopped)}
+			return []string{r.Condition.Word(), r.State, show.If(r.State == model.StackDown, model.Stopped)}
 		},
 		Known:  func(r stackRow) bool { return r.State != model.StackUnknown },
 		Colour: func(r stackRow) show.Colour { return r.colour },
@@ -107,6 +104,7 @@ var stackColumns = column.List[stackRow]{
 		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) }, Items: stackRow.portTexts,
 		Ranges: true, Incomplete: stackRow.usesHostNetwork,
 	},
+	{Name: "notes", Placement: column.Always, Partial: true, Value: stackRow.RiskText},
 	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
 	{
 		Name: "differs", Also: "drift drifted edited", Flag: func(r stackRow) *bool { return r.Differs },
@@ -265,7 +263,7 @@ func UnsearchedMachines(places []model.ContainerPlace) []string {
 // sumUpStacks counts the stacks in any state if none has the chosen one, since another may be as bad.
 func sumUpStacks(chosen, inAnyState []stackRow, state string) string {
 	tally := func(rows []stackRow) string {
-		return description.TallyStacks(show.Each(rows, stackRow.Condition)) + "."
+		return description.TallyStacks(show.Each(rows, func(r stackRow) description.Stack { return r.Stack })) + "."
 	}
 	switch {
 	case len(chosen) > 0:
@@ -284,7 +282,8 @@ func (l *stackList) HasUnfilteredRows() bool { return l.unfiltered > 0 }
 
 func (l *stackList) Tables() []show.Table {
 	t := column.Show(stackColumns, l.view, l.InShort, l.rowsForScreen())
-	if !l.view.Filters() { // its own sentence also counts the stacks in other states
+	t = column.Renamed(t, "guest", "where") // as on other lists; JSON and CSV keep the name
+	if !l.view.Filters() {                  // its own sentence also counts the stacks in other states
 		t.Title = show.Join(" ", l.InShort, l.differenceCounts)
 	}
 	t = t.Noted(toolkit.PageNote(l.Page, "stacks"))

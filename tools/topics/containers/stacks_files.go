@@ -158,11 +158,19 @@ func (l *stackList) unknownNotes() []string {
 	if l.isAboutDifferences() {
 		rows = l.uncompared
 	}
+	const mostFiles = 3 // each stack's own screen names its file
+	rows = show.Only(rows, func(row stackRow) bool { return row.Unknown != nil })
+	filesOf := map[model.UnknownCause][]string{}
+	for _, row := range rows {
+		filesOf[row.Unknown.Cause] = show.AppendOnce(filesOf[row.Unknown.Cause], row.Unknown.File)
+	}
 	var notes sharedNotes
-	for _, row := range show.Only(rows, func(row stackRow) bool { return row.Unknown != nil }) {
+	for _, row := range rows {
 		switch cause := row.Unknown.Cause; {
 		case cause == model.UnknownByMissingFile && slices.Contains(row.MissingFiles, row.Unknown.File) && !l.isAboutDifferences():
 		case (cause == model.UnknownWithoutFiles || cause == model.UnknownWithoutSearch) && !l.showsDiffers():
+		case len(filesOf[cause]) > mostFiles:
+			notes.add(l.label(row), cause.Reason("a file of each"))
 		default:
 			notes.add(l.label(row), row.Unknown.Reason)
 		}

@@ -34,7 +34,7 @@ func TestTheHeadlineCountsDifferences(t *testing.T) {
 		{[]model.DifferenceKind{port, newer, port, newer}, "5 stacks: 5 running. 2 differ from their files. 2 have newer files."},
 	} {
 		var alike stackstate.Stack
-		alike.Name, alike.State = "shop", model.StackRunning
+		alike.Name, alike.State, alike.Condition = "shop", model.StackRunning, model.ConditionOf(model.StackRunning)
 		runtime := stackread.Runtime{DockerPlace: &docker.DockerPlace{}, Stacks: []stackstate.Stack{alike}}
 		for _, kind := range c.kinds {
 			differing := alike

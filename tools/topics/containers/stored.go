@@ -32,7 +32,7 @@ type storedIn struct {
 	Guest   inventory.Text `json:"guest,omitempty" help:"only in this guest" pos:"true"`
 	Host    string         `json:"host,omitempty" help:"only on this Docker host"`
 	Node    string         `json:"node,omitempty" help:"only on this node"`
-	Project string         `json:"project,omitempty" help:"Compose project"`
+	Project string         `json:"project,omitempty" help:"Compose stack"`
 	Text    string         `json:"text,omitempty" help:"match name, stack or container"`
 	Unused  bool           `json:"unused,omitempty" help:"only those that no container uses, not even a stopped one"`
 	toolkit.PagedForPeople

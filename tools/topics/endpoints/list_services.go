@@ -45,7 +45,7 @@ type ServiceList struct {
 type listServicesIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Name     inventory.Text `json:"name,omitempty" help:"service, project, guest, node, address or :port" pos:"true"`
+	Name     inventory.Text `json:"name,omitempty" help:"service, stack, guest, node, address or :port" pos:"true"`
 	Guest    inventory.Text `json:"guest,omitempty" help:"only in this guest"`
 	Node     string         `json:"node,omitempty" help:"only on this node"`
 	Port     int            `json:"port,omitempty" help:"only on this port" min:"1" max:"65535"`

@@ -55,6 +55,9 @@ type Find struct {
 	Why   string `json:"why,omitempty"` // what fits, where it is not the name
 	VMID  int    `json:"vmid,omitempty"`
 	Type  string `json:"type,omitempty"` // of a guest: lxc or qemu
+
+	// condition is set where a screen has another word than State.
+	condition model.Condition
 }
 
 // reservedAddress is the Find.What of an address that a DHCP server or Docker sets aside.
@@ -157,7 +160,7 @@ func (f *finder) sentence() string {
 		return fmt.Sprintf("Found %s. No listener on port %d was seen.", items[0].label(), f.query.port.Number)
 	}
 	if len(items) == 1 && len(f.out.Removed) == 1 {
-		return "Found " + items[0].label() + ", which was taken down."
+		return "Found " + items[0].label() + ", which was removed."
 	}
 	if len(items) == 1 {
 		return "Found " + items[0].label() + "."
@@ -213,8 +216,9 @@ func (l *Finds) Tables() []show.Table {
 		}
 		return cmp.Or(f.Why, show.If(hasReasons, show.Either(f.VMID == 0, "name", "name or ID")))
 	}
+	state := func(f Find) string { return cmp.Or(f.condition.Text(), f.State) }
 	t := column.Table(l.Sentence, l.Items, column.List[Find]{
-		{Name: "name", Value: Find.shortLabel}, {Name: "where"}, {Name: "state"}, {Name: "match", Value: match},
+		{Name: "name", Value: Find.shortLabel}, {Name: "where"}, {Name: "state", Value: state}, {Name: "match", Value: match},
 	})
 	if l.isOnlyReserved() { // the row would repeat the sentence
 		t = show.Table{Title: l.Sentence}

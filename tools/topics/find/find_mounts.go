@@ -23,7 +23,7 @@ func (f *finder) searchBindMounts(containers []model.Container) {
 			}
 		}
 		if mounts != nil {
-			f.add(Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: "mounts " + show.Few(mounts)})
+			f.add(containerMatch(c, "mounts "+show.Few(mounts)))
 		}
 	}
 }

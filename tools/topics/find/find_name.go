@@ -24,7 +24,7 @@ func (f *finder) searchHostName(containers []model.Container) {
 	}
 	for _, c := range containers {
 		if strings.EqualFold(c.Name, short) {
-			f.add(Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: "name only"})
+			f.add(containerMatch(c, "name only"))
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (f *finder) addPossibleListeners() {
 	for _, c := range f.possible {
 		isRuledOut := c.State == parse.StateRunning && f.closed[c.Subject("")]
 		if maybe := byPort.Maybe([]model.Container{c}); len(maybe) > 0 && !isRuledOut {
-			f.add(Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: "possibly: " + maybe[0].Reason})
+			f.add(containerMatch(c, "possibly: "+maybe[0].Reason))
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (f *finder) searchRemoved(runtimes []stackread.Runtime) {
 			if why, isMatch := f.matchRemoved(r.Place.Where, stack); isMatch {
 				f.add(Find{What: "stack", Name: show.Clean(stack.Name), Where: r.Place.Text(), State: model.StackRemoved, Why: why})
 				if len(f.out.Removed) < mostRemovals {
-					f.out.Removed = append(f.out.Removed, show.ID(stack.Name)+show.Either(r.Guest == nil, " on ", " in ")+r.Place.Text()+" was taken down; "+stack.Removal.String())
+					f.out.Removed = append(f.out.Removed, show.ID(stack.Name)+show.Either(r.Guest == nil, " on ", " in ")+r.Place.Text()+" was removed; "+stack.Removal.String())
 				}
 			}
 		}

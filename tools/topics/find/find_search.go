@@ -59,7 +59,7 @@ func (f *finder) addGuest(g *inventory.Place, why string) {
 func (f *finder) addNode(c *inventory.Cluster, node, why string) {
 	match := Find{What: "node", Name: node, Where: f.inv.Label(c), Why: why}
 	if model.Offline(c.State, node) {
-		match.State = "off"
+		match.State, match.condition = "off", model.NodeCondition(new(false), false)
 	}
 	f.add(match)
 }
@@ -210,11 +210,15 @@ func (f *finder) searchNode(c *inventory.Cluster, node string, links []parse.Lin
 	}
 }
 
+func containerMatch(c model.Container, why string) Find {
+	return Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: why, condition: c.Condition()}
+}
+
 func (f *finder) searchDocker(all []model.Container) {
 	q := f.query
 	byText := containers.Filter{Text: string(q.text)}
 	for _, c := range all {
-		match := Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State}
+		match := containerMatch(c, "")
 		subject := c.Where.Subject("")
 		portApplies := q.port.Number != 0 && (!q.hasHost() || f.owners[subject] || f.isDockerHostAddress(c.Host))
 		network := services.NetworkWith(c, q.address)

@@ -109,7 +109,7 @@ type listGuestsIn struct {
 	toolkit.Common
 	toolkit.Listed
 	Node     string `json:"node,omitempty" help:"only on this node"`
-	Type     string `json:"type,omitempty" help:"only containers or only VMs" enum:"lxc,qemu"`
+	Type     string `json:"type,omitempty" help:"only LXC guests or only VMs" enum:"lxc,qemu"`
 	Status   string `json:"status,omitempty" help:"only in this state" enum:"running,stopped,paused,suspended,io-error,unknown"`
 	Tag      string `json:"tag,omitempty" help:"only with this tag"`
 	Pool     string `json:"pool,omitempty" help:"only in this pool"`
@@ -156,7 +156,7 @@ func poolsAndTags(inv *inventory.Inventory) (pools, tags []string) {
 }
 
 // ListGuestsTool is the tool list_guests.
-var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
+var ListGuestsTool = toolkit.Define("list_guests", "List VMs and LXC guests",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, autostart, dhcp, agent, vlan, bridge, mac, storage and DHCP addresses. For Docker containers, use list_guest_containers.",
 	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(guestColumns, "guest")},

@@ -82,7 +82,7 @@ func listApps(s *session.Session, name string, view *column.View, page toolkit.P
 		func() { appread.Prefetch(s.ForCheck().Isolated(), inv) },
 		func() {
 			places := docker.ReadContainers(s.ForCheck(), docker.ScannedPlaces(s, inv))
-			versions := imagecheck.StartReading(s, places)
+			versions := imagecheck.StartReading(s, places, nil)
 			hosts = survey.AllFor(s.ForCheck(), inv, docker.Answers(places), survey.WithUnlistedPorts(s))
 			endpoints.MissStoppedDockers(s, inv, hosts)
 			survey.Reach(s.ForCheck(), inv, hosts)

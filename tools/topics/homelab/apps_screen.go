@@ -21,7 +21,11 @@ var appColumns = column.List[apps.App]{
 		Words: func(a apps.App) []string { return []string{strconv.Itoa(a.Guest), a.GuestName, a.Host} },
 	},
 	{Name: "kind", Also: "type", Placement: column.OnRequest, Choices: strings.Fields("stack container service guest")},
-	{Name: "state", Also: "status", Placement: column.Always, Known: func(a apps.App) bool { return a.State != model.Unknown }},
+	{
+		Name: "state", Also: "status", Placement: column.Always, Value: apps.App.StateText,
+		Words: func(a apps.App) []string { return []string{a.State, a.Condition.Word()} },
+		Known: func(a apps.App) bool { return a.State != model.Unknown },
+	},
 	{Name: "version", Placement: column.Key, Partial: true, Whole: true},
 	{Name: "url", Placement: column.Always, Partial: true},
 	{
@@ -29,11 +33,11 @@ var appColumns = column.List[apps.App]{
 		Words: func(a apps.App) []string { return []string{string(a.Access)} }, Choices: strings.Fields("proxy proxy_and_lan lan restricted closed unknown"),
 	},
 	{
-		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText,
+		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText, Colour: apps.App.Colour, IsMarked: true,
 		Words: func(a apps.App) []string {
 			return []string{string(a.InBackup), string(a.Risk()), string(a.Weakness), show.If(a.InBackup == protection.NotBackedUp, "none"), show.If(a.Risk() != "", "at risk")}
 		},
-		Choices: strings.Fields("yes partly no none unknown no_volumes in_container in_anonymous_volume overdue same_disk"),
+		Choices: strings.Fields("yes partly no none unknown no_volumes in_container in_anonymous_volume stale same_disk"),
 	},
 	{
 		Name: "paths", Placement: column.OnRequest, Partial: true,
@@ -42,7 +46,7 @@ var appColumns = column.List[apps.App]{
 }
 
 func (l *appList) Tables() []show.Table {
-	t := column.Show(appColumns, l.view, l.InShort, l.Items)
+	t := column.ShowInOrder(appColumns, l.view, l.InShort, l.Items)
 	if !l.view.Filters() {
 		t.Title = l.InShort
 	}
@@ -58,7 +62,9 @@ func (l *appList) Tables() []show.Table {
 	if l.isByName {
 		others := slices.Concat(show.Each(l.Items, func(a apps.App) []apps.Part { return a.Others })...)
 		if len(others) > 0 {
-			tables = append(tables, column.Table("Also in the stack", others, column.List[apps.Part]{{Name: "name"}, {Name: "state"}, {Name: "version"}, {Name: "url"}}))
+			tables = append(tables, column.Table("Also in the stack", others, column.List[apps.Part]{
+				{Name: "name"}, {Name: "state", Value: func(p apps.Part) string { return p.Condition.Text() }}, {Name: "version"}, {Name: "url"},
+			}))
 		}
 		if data := l.dataTable(); len(data.Rows) > 0 {
 			tables = append(tables, data)

@@ -1,6 +1,7 @@
 package homelab
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,7 +10,6 @@ import (
 	"pvelens/tools/collect/appread"
 	"pvelens/tools/collect/backupdata"
 	"pvelens/tools/collect/baseline"
-	"pvelens/tools/collect/docker"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/imagecheck"
 	"pvelens/tools/collect/inventory"
@@ -20,6 +20,7 @@ import (
 	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
+	"pvelens/tools/model/imagetags"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
@@ -55,13 +56,14 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 			defer sites.ExpectIn(s, match.Machine.Subject)()
 		}
 		result := checkNamed(s, inv, match)
+		versionOf := imagecheck.StartReading(s, result.Places, func(c model.Container) bool { return isAmong(match.Services, c) })
 		hosts := result.Hosts
 		if match.Kind == userinput.KindSite {
 			hosts, result.Sites = probeNamed(s, inv, match)
 		}
 		hosts = withOutlines(s, inv, hosts, match)
 		hosts = scannedHosts(s, &scan.Result{Inv: inv, Hosts: hosts})
-		model := overview.BuildDetailed(s, result, hosts)
+		model := overview.BuildDetailed(s, result, hosts, versionOf)
 		out := &described{Items: show.Each(itemsNamed(model, match), func(id topology.ID) description.Description { return description.Of(model, id) })}
 		switch {
 		case absence != nil && (len(out.Items) == 0 || absence.Cause != show.CauseGone):
@@ -75,7 +77,8 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 			out.noteStoppedDocker(s, inv, hosts, m.Subject)
 		}
 		if d := &out.Items[0]; d.Kind == description.Container {
-			d.ImageVersion = imageVersions(s.Isolated(), inv, match.Machine)[d.Name]
+			version := d.VersionOfImage
+			d.ImageVersion = cmp.Or(version.OfImage, show.If(imagetags.IsVersion(version.Tag), version.Tag))
 		}
 		if d := &out.Items[0]; match.Machine != nil && match.Machine.Guest != nil && (d.Kind.IsGuest() || d.Kind == topology.Service) {
 			d.Applications = nativeVersions(s.Isolated(), match.Machine, hosts, show.If(d.Kind == topology.Service, d.Name))
@@ -104,13 +107,8 @@ func notListed(s *session.Session, match locate.Match) error {
 		WithHint("try %s", toolkit.Suggestion(s, "why", match.Selector()))
 }
 
-func imageVersions(s *session.Session, inv *inventory.Inventory, m *locate.Machine) map[string]string {
-	for _, p := range docker.AllPlaces(s, inv) {
-		if p.Place.Subject("") == m.Subject {
-			return imagecheck.Versions(s, p)
-		}
-	}
-	return nil
+func isAmong(own []services.Service, c model.Container) bool {
+	return slices.ContainsFunc(own, func(s services.Service) bool { return s.Name == c.Name })
 }
 
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.
@@ -155,7 +153,7 @@ func socketsFor(s *session.Session, match locate.Match) func(model.Container) bo
 	}
 	hasUnlistedPorts := survey.WithUnlistedPorts(s)
 	return func(c model.Container) bool {
-		return hasUnlistedPorts(c) || slices.ContainsFunc(match.Services, func(own services.Service) bool { return own.Name == c.Name })
+		return hasUnlistedPorts(c) || isAmong(match.Services, c)
 	}
 }
 

@@ -39,6 +39,9 @@ func (r *described) addLimits(s *session.Session, result *scan.Result, match loc
 		r.Limits = []string{"the machines on the way to its server"}
 	default:
 		r.Limits = []string{show.If(match.Machine.Guest != nil, "its node, ") + "the slow checks, and whether sites answer"}
+		if match.Machine.Guest != nil && (match.Kind == userinput.KindStack || match.Kind == userinput.KindContainer) {
+			r.Limits = append(r.Limits, "whether the backup has each volume, which "+toolkit.Suggestion(s, "apps", match.Name)+" says")
+		}
 		if _, hasScan := baseline.Known(s); !hasScan {
 			r.Limits = append(r.Limits, "sites of other machines' proxies, which "+toolkit.Suggestion(s, "status")+" finds")
 		}

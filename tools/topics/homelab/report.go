@@ -93,9 +93,11 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		}
 		r.Usage = guests.UsageChartsOf(s, l)
 		addBackupServers(s, l, r)
+		versionOf := imagecheck.StartReading(s, l.Places, nil)
+		addApps(s, l, versionOf, r)
 		r.Status = *status.OfScan(s, l)
-		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
-		addApps(s, l, hosts, r)
+		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status, versionOf)
+		addNativeVersions(r)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
@@ -158,15 +160,34 @@ func addBackupServers(s *session.Session, result *scan.Result, r *judge.Report) 
 	}
 }
 
-func addApps(s *session.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
+// addApps searches for databases, and adds those that the scan did not know to its findings.
+func addApps(s *session.Session, result *scan.Result, versionOf func(model.Container) model.ImageVersion, r *judge.Report) {
 	backups := map[*inventory.Cluster]judge.BackupReport{}
 	for _, c := range result.Clusters {
 		backups[c.Of] = c.Backups
 	}
-	r.Apps, _ = overview.Apps(s.ForCheck().Isolated(), toolkit.JudgeOf(s), overview.AppSources{ // a row says what was not read
-		Inv: result.Inv, Hosts: hosts, ImageVersion: imagecheck.StartReading(s, result.Places),
+	var atRisk []*judge.Finding
+	r.Apps, atRisk = overview.Apps(s.ForCheck().Isolated(), toolkit.JudgeOf(s), overview.AppSources{ // a row says what was not read
+		Inv: result.Inv, Hosts: withInactiveAndSites(s, result, services.LXC, services.VM), ImageVersion: versionOf,
 		Backups: func(c *inventory.Cluster) judge.BackupReport { return backups[c] },
 	})
+	for _, found := range judge.Findings(atRisk...) {
+		isSame := func(f judge.Finding) bool {
+			return f.Code == found.Code && f.Subject == found.Subject && f.Key == found.Key
+		}
+		if !slices.ContainsFunc(result.Findings, isSame) {
+			result.Findings = append(result.Findings, found)
+		}
+	}
+	for i, stack := range r.Stacks {
+		isSame := func(a apps.App) bool { return a.Kind == apps.Stack && a.Name == stack.Name && a.Where == stack.Where }
+		if app := model.Find(r.Apps, isSame); app != nil {
+			r.Stacks[i].Protection, r.Stacks[i].HasDatabaseAtRisk = app.Protection, app.Risk() != ""
+		}
+	}
+}
+
+func addNativeVersions(r *judge.Report) {
 	versions := map[topology.ID][]string{}
 	for _, a := range show.Only(r.Apps, func(a apps.App) bool { return a.Kind == apps.Service && a.Version != "" }) {
 		guest := topology.ID(a.Subject(""))

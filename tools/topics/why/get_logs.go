@@ -27,7 +27,7 @@ func (in getLogsIn) rows() int { return cmp.Or(in.Limit, toolkit.ConciseLimit) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {
-	Subject inventory.Text     `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
+	Subject inventory.Text     `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, stack, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
 	Since   string             `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
 	Until   string             `json:"until,omitempty" help:"end of the period; a length in since counts back from a time given here"`
 	Grep    toolkit.SearchText `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`

@@ -24,7 +24,7 @@ type nodeHealthIn struct {
 // NodeHealthSummaryTool is the tool node_health_summary.
 var NodeHealthSummaryTool = toolkit.Define("node_health_summary", "Diagnose one node",
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
-		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
+		"Each problem comes with its cause, evidence and next step. For a VM or LXC guest, use guest_health_summary.",
 	diagnosisPolicy[nodeHealthIn](false),
 	func(s *session.Session, in nodeHealthIn) (*DiagnosisReport, error) {
 		report, err := diagnoseNode(s, in.Node)

@@ -27,12 +27,12 @@ import (
 
 type whyIn struct {
 	toolkit.Common
-	Subject inventory.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
+	Subject inventory.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, stack, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
 }
 
 // WhyTool is diagnose on the command line.
 var WhyTool = toolkit.Define("why", "Find out why something does not work",
-	"Follows the path to a guest, node, backup server, service, container, Compose project, storage, job, port, address or URL, and says what fails, since when and why. "+
+	"Follows the path to a guest, node, backup server, service, container, stack, storage, job, port, address or URL, and says what fails, since when and why. "+
 		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add -o wide for every step, dependency and recent change.",
 	diagnosisPolicy[whyIn](true),
 	diagnoseWithPast)
