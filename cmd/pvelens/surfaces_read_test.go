@@ -48,6 +48,7 @@ var surfacesOf = map[thingKind][]factSurface{
 	stackThing: {
 		{name: "on stacks", read: stackOnStacks},
 		{name: "on stacks NAME", read: stackOnItsScreen, takesName: true},
+		{name: "on why", read: stackOnWhy, takesName: true, lacks: func(s comparedThing) bool { return !s.is(stateFact, "running") }},
 		{name: "on overview", read: stackOnOverview, lacks: isRemovedStack},
 		{name: "on show", read: onShow, takesName: true, lacks: isRemovedStack},
 		{name: "in JSON", read: func(l *comparedLab, s comparedThing) []sighting {
@@ -235,6 +236,10 @@ func stackOnStacks(l *comparedLab, s comparedThing) []sighting {
 
 func stackOnItsScreen(l *comparedLab, s comparedThing) []sighting {
 	return sightingsOf(l.screen("stacks", nameIn(s.where, s.name)))
+}
+
+func stackOnWhy(l *comparedLab, s comparedThing) []sighting {
+	return sightingsOf(strings.Join(strings.Fields(l.screen("why", "stack/"+nameIn(s.where, s.name))), " "))
 }
 
 var timeSinceEnd = regexp.MustCompile(` (\d+ \w+|an? \w+) ago$`)

@@ -41,6 +41,7 @@ var factsNotRead = map[string][]sharedFact{
 	"stack in JSON":                  {backupFact},
 	"stack on the map":               {backupFact},
 	"stack on overview":              {backupFact, riskFact, filesFact},
+	"stack on why":                   {backupFact, filesFact},
 	"stack on show":                  {filesFact},
 	"application among the problems": {stateFact, versionFact, urlFact, backupFact},
 	"container on containers":        {urlFact},
@@ -209,4 +210,23 @@ func (e expectation) faultIn(text string) string {
 		}
 	}
 	return ""
+}
+
+func TestWarningsSurviveANarrowScreen(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"apps":       `(?m)^actual .* at risk !$`,
+		"stacks":     `(?m)^nfjrykng .* at risk\b`,
+		"containers": `(?m)^nfjrykng-database-1 .* at risk\b`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			in := newInstallation(t, oneProfile).simulate(recordings.Open(t, "two-nodes-applications"))
+			if _, out, _ := in.typed(line); !regexp.MustCompile(want).MatchString(out) {
+				t.Errorf("%s lacks %s:\n%s", line, want, out)
+			}
+		})
+	}
+	if _, out, _ := newInstallation(t, oneProfile).simulate(fixtures.Homelab()).typed("apps"); !strings.Contains(out, "19 days ago !") {
+		t.Errorf("the stale backup has lost its mark:\n%s", out)
+	}
 }

@@ -280,7 +280,7 @@ func (g GuestFiles) archived(b *model.MountBackup, src string, doubt func() stri
 		b.Assumes = "no .pxarexclude file outside the searched places excludes it"
 	}
 	said := fmt.Sprintf("%s was backed up %s", b.GuestVolume, show.Ago(*r.NewestAgeS))
-	return model.BackupYes, show.Join("; ", said, r.Reason, b.Weakness.Text(b.ArchiveAgeS))
+	return model.BackupYes, show.Join("; ", said, cmp.Or(r.Reason, b.Weakness.Text(b.ArchiveAgeS)))
 }
 
 // leftOut applies the exclusions of each job that selects the guest to a path. Backups do

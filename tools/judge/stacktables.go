@@ -71,12 +71,13 @@ func (r *Stack) mountTable() show.Table {
 
 // mountLines groups the mounts by backup state, worst first.
 func (r *Stack) mountLines() (notes []string) {
-	const notBackedUp, unknown, backedUp, noData = "Not backed up", "Backup unknown", "Backed up", "No data"
+	const notBackedUp, unknown, stale, sameDisk, backedUp, noData = "Not backed up", "Backup unknown", "Backup stale", "On same disk", "Backed up", "No data"
+	weaknesses := map[model.BackupWeakness]string{model.BackupOverdue: stale, model.BackupOnSameDisk: sameDisk}
 	labels := map[string]string{model.BackupNo: notBackedUp, model.BackupUnknown: unknown, model.BackupYes: backedUp}
 	lines := map[string][]string{}
 	for _, same := range show.Groups(r.Mounts, func(m model.StackMount) [3]string { return [3]string{m.InBackup, m.Reason, m.Assumes} }) {
 		m := same[0]
-		label := labels[m.InBackup]
+		label := cmp.Or(weaknesses[m.Weakness], labels[m.InBackup])
 		if m.NoFinding && m.GuestVolume == "" {
 			label = noData
 		}
@@ -85,7 +86,7 @@ func (r *Stack) mountLines() (notes []string) {
 			lines[label] = append(lines[label], "  provided that "+m.Assumes)
 		}
 	}
-	for _, label := range []string{notBackedUp, unknown, backedUp, noData} {
+	for _, label := range []string{notBackedUp, unknown, stale, sameDisk, backedUp, noData} {
 		notes = append(notes, show.Beside(label, lines[label]...)...)
 	}
 	return notes

@@ -22,7 +22,7 @@ func (r GuestBackup) LastText() string {
 	if r.Verdict == Unknown || r.Verdict == BackupNever || r.NewestAgeS == nil {
 		return show.Either(r.Verdict == Unknown, Unknown, NoBackup)
 	}
-	return show.Ago(*r.NewestAgeS)
+	return show.Ago(*r.NewestAgeS) + show.If(r.Verdict == BackupLate, " (late)")
 }
 
 // Caveats says what the newest backup's age does not show, or is "".

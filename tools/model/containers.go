@@ -435,7 +435,7 @@ func (c Container) PortsText() string {
 }
 
 func (c Container) Notes() string {
-	return show.Join(", ", show.If(c.HasDatabaseAtRisk(), DatabaseAtRisk), show.If(c.Replaced, "replaced"), show.If(c.FailedCheck && c.State == parse.StateExited, "failed its health check"),
+	return show.Join(", ", show.If(c.Replaced, "replaced"), show.If(c.FailedCheck && c.State == parse.StateExited, "failed its health check"),
 		show.If(c.OOMKilled, "OOM kill"), show.If(c.ImageStale, "old image"),
 		show.If(c.Privileged, "privileged"), show.If(c.StartError != "", "start failed: "+c.StartError))
 }

@@ -62,8 +62,11 @@ func LooseDatabases(c Container, found DatabaseSearch) []LooseDatabase {
 	return show.ProblemsFirst(loose, func(db LooseDatabase) bool { return db.Volume == "" })
 }
 
-// DatabaseAtRisk is what every screen calls a [LooseDatabase].
-const DatabaseAtRisk = "database at risk"
+// DatabaseAtRisk is what every screen calls a [LooseDatabase]. AtRisk is the cell below a header.
+const (
+	AtRisk         = "at risk"
+	DatabaseAtRisk = "database " + AtRisk
+)
 
 // HasDatabaseAtRisk reports whether its mounts or an earlier search show one. It may have one even if they do not.
 func (c Container) HasDatabaseAtRisk() bool { return len(LooseDatabases(c, DatabaseSearch{})) > 0 }

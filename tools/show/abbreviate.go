@@ -14,6 +14,9 @@ const ellipsis = "…"
 // guestLabel matches what [Guest] returns for a guest with a name.
 var guestLabel = regexp.MustCompile(`^((?:CT|VM) \d+) \(([^()]+)\)$`)
 
+// stateDetail matches an exit code, or the count of the containers that run.
+var stateDetail = regexp.MustCompile(` (\(\d+\)|\d+/\d+)$`)
+
 // abbreviate shortens a cell of the named column to width, and keeps what identifies it.
 func abbreviate(column, cell string, width int) string {
 	switch {
@@ -23,8 +26,8 @@ func abbreviate(column, cell string, width int) string {
 		return abbreviateImage(cell, width)
 	case column == "version":
 		return cutEnd(withoutVariant(cell), width)
-	case column == "state" && exitCode.MatchString(cell):
-		return cutEnd(exitCode.ReplaceAllString(cell, ""), width)
+	case column == "state" && stateDetail.MatchString(cell):
+		return cutEnd(stateDetail.ReplaceAllString(cell, ""), width)
 	case column == "url":
 		return cutEnd(withoutScheme(cell), width)
 	case column == "ports", column == "mappings":

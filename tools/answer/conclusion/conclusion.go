@@ -50,6 +50,8 @@ type Facts struct {
 	Namesakes []string
 	// Unrelated counts the problems of the machine that Diagnosis.Causes leaves out.
 	Unrelated int
+	// OffPath is the first of those that concerns the subject without stopping it, as a database at risk does, or nil.
+	OffPath *judge.RootCause
 	// WithStart adds to a next step the command that starts the stopped containers of a fault. It can be nil.
 	WithStart func(*judge.Remedy, diagnosis.Fault) *judge.Remedy
 }

@@ -82,7 +82,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	default:
 		isPartial := len(f.Diagnosis.NotChecked)+len(f.Diagnosis.Skipped)+len(f.Diagnosis.NotInspected) > 0
 		found := "no problem found"
-		if len(f.Diagnosis.Causes)+len(f.OfSites)+f.Diagnosis.Accepted+len(f.Outcome.Suspects)+len(f.Evidence.Aside) > 0 {
+		if len(f.Diagnosis.Causes)+len(f.OfSites)+f.Diagnosis.Accepted+len(f.Outcome.Suspects)+len(f.Evidence.Aside) > 0 || f.OffPath != nil {
 			found = "nothing was found that keeps it from working"
 		}
 		a = Answer{Kind: OK, Sentence: introduction + found + show.If(isPartial, ", but not everything was checked") + "."}
@@ -91,6 +91,9 @@ func (f Facts) withoutTrouble() (a Answer) {
 		// It decides the verdict, so it is named.
 		a.add("also", f.describe(others[0]))
 		a.mention(&others[0])
+	}
+	if f.OffPath != nil {
+		a.add("also", f.describe(*f.OffPath))
 	}
 	a.add("note", show.If(len(f.problems())+len(f.Outcome.Suspects)+len(f.Evidence.Behind) > 0, f.slowness()))
 	if a.Kind == Suspect || !f.isHost() {
@@ -222,7 +225,7 @@ func (f Facts) standing() string {
 	case m.State != services.Running, len(f.steps(trace.Unknown, impact.Node)) > 0:
 		return ""
 	case f.Target.IsMachine() && m.Guest == nil:
-		return m.Who + " is up"
+		return m.Who + " is online"
 	case f.Target.IsMachine():
 		return m.Who + " is running"
 	case len(f.answering()) > 0:
@@ -230,11 +233,21 @@ func (f Facts) standing() string {
 	case f.passesHealthCheck():
 		return f.subject() + " passes its health check"
 	case len(f.steps(trace.OK, impact.Service)) > 0 && (len(f.Target.Services) == 1 || f.Target.Port.Number == 0):
-		return f.subject() + " is running"
+		return f.subject() + " " + f.runningCondition().Predicate()
 	case len(f.steps(trace.OK, impact.Port)) > 0:
 		return f.subject() + " is listening"
 	}
 	return m.Who + " is running"
+}
+
+// runningCondition is for a subject of which something runs. A stack may run only in part.
+func (f Facts) runningCondition() model.Condition {
+	var members []model.Container
+	for _, s := range show.Only(f.Target.Machine.Services, f.Target.HasInProject) {
+		members = append(members, *s.Container)
+	}
+	isPartial := f.Target.Project != "" && model.StackOf(members, f.Target.Project).State == model.StackPartial
+	return model.ConditionOf(show.Either(isPartial, model.StackPartial, model.Running))
 }
 
 // despite sets a clause against what was seen working.

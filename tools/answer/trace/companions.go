@@ -92,7 +92,7 @@ func (w *walk) checkStoppedMembers() {
 	}
 	for _, s := range w.target.Services {
 		if s.State == services.Stopped && s.Container != nil && s.Container.ManuallyStopped && !slices.Contains(w.reported, report{unit: s.Unit}) {
-			w.add(observation{stage: impact.Service, state: Suspect, clause: w.about(s, "is stopped"), next: "If that is not intended, start it."})
+			w.add(observation{stage: impact.Service, state: Suspect, clause: w.about(s, s.Condition().Predicate()), next: "If that is not intended, start it."})
 		}
 	}
 }

@@ -73,9 +73,6 @@ func (s Stack) StateText() string {
 	return s.Condition.Text() + show.If(s.State != model.StackRemoved, fmt.Sprintf(" %d/%d", s.Running, s.Containers))
 }
 
-// RiskText is "" unless a database is known to be at risk.
-func (s Stack) RiskText() string { return show.If(s.HasDatabaseAtRisk, model.DatabaseAtRisk) }
-
 // IsAmiss reports whether it neither runs well nor has finished or was taken down.
 func (s Stack) IsAmiss() bool {
 	return s.Condition.Warning() != "" && s.State != model.StackFinished && s.State != model.StackRemoved

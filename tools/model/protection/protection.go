@@ -84,7 +84,7 @@ func (p Protection) Risk() Risk {
 func (p Protection) BackupText() string {
 	switch {
 	case p.Risk() != "":
-		return "at risk"
+		return model.AtRisk
 	case p.InBackup == NotBackedUp:
 		return model.NoBackup
 	case p.InBackup == WithoutVolumes:

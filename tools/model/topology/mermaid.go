@@ -203,7 +203,7 @@ func boxTitle(item *Item) string {
 }
 
 func stateNote(item *Item) string {
-	return show.If(item.State != Up && item.State != "", " <i>("+item.Shown().Word()+")</i>")
+	return show.If(item.Shown().Warning() != "", " <i>("+item.Shown().Word()+")</i>")
 }
 
 // mermaidSequences puts an invisible word joiner into what Mermaid 11 interprets even after it has

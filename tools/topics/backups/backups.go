@@ -43,6 +43,8 @@ type GuestBackup struct {
 	Fix    string        `json:"fix,omitempty" verbatim:"true"`
 	Remedy *judge.Remedy `json:"remedy,omitempty"`
 
+	// excuse says why a missing backup is no problem yet.
+	excuse   string
 	problems []judge.Finding // its warnings and critical findings
 }
 
@@ -90,6 +92,9 @@ func guestBackupOf(r judge.BackupReport, g model.GuestBackup) GuestBackup {
 	if row.missing() { // the missing backup comes first, even for a new guest
 		all := judge.Findings(r.About(g.VMID)...)
 		candidates = append(show.Only(all, judge.Finding.LacksBackup), candidates...)
+		if len(row.problems) == 0 && len(candidates) > 0 {
+			row.excuse = candidates[0].Message
+		}
 	}
 	if len(candidates) > 0 {
 		row.Fix = candidates[0].Fix
@@ -104,7 +109,7 @@ func (g GuestBackup) missing() bool {
 }
 
 func (g GuestBackup) headline() string {
-	text := g.Label() + ": " + show.If(g.LastText() != model.NoBackup, "last backup ") + g.LastText() + show.If(g.Verdict == model.BackupLate, " (late)")
+	text := g.Label() + ": " + show.If(g.LastText() != model.NoBackup, "last backup ") + g.LastText()
 	if len(g.ExcludedVolumes) > 0 {
 		text += "; " + show.Many(len(g.ExcludedVolumes), "volume") + " not backed up"
 	}

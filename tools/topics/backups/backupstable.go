@@ -188,6 +188,8 @@ func (g GuestBackup) notes() []string {
 			notes = append(notes, g.Reason)
 		}
 		return notes
+	case g.excuse != "":
+		return []string{g.excuse}
 	case g.Idle:
 		return []string{"has not run since its last backup"}
 	case g.OptedOut:

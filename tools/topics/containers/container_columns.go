@@ -52,6 +52,7 @@ var containerColumns = column.List[containerRow]{
 		Words: func(c containerRow) []string { return ports.Words(c.ports) }, Items: func(c containerRow) []string { return c.ports },
 		Ranges: true, Incomplete: func(c containerRow) bool { return c.HostNetwork },
 	},
+	{Name: "database", Placement: column.Always, Value: func(c containerRow) string { return show.If(c.HasDatabaseAtRisk(), model.AtRisk) }},
 	{Name: "image", Partial: true, Value: containerRow.ShortImage},
 	{Name: "project", Header: "stack"},
 	{Name: "started_at", Header: "started", Partial: true},

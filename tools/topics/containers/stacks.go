@@ -104,7 +104,7 @@ var stackColumns = column.List[stackRow]{
 		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) }, Items: stackRow.portTexts,
 		Ranges: true, Incomplete: stackRow.usesHostNetwork,
 	},
-	{Name: "notes", Placement: column.Always, Partial: true, Value: stackRow.RiskText},
+	{Name: "database", Placement: column.Always, Value: func(r stackRow) string { return show.If(r.HasDatabaseAtRisk, model.AtRisk) }},
 	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
 	{
 		Name: "differs", Also: "drift drifted edited", Flag: func(r stackRow) *bool { return r.Differs },

@@ -42,6 +42,9 @@ func (r *described) addLimits(s *session.Session, result *scan.Result, match loc
 		if match.Machine.Guest != nil && (match.Kind == userinput.KindStack || match.Kind == userinput.KindContainer) {
 			r.Limits = append(r.Limits, "whether the backup has each volume, which "+toolkit.Suggestion(s, "apps", match.Name)+" says")
 		}
+		if match.Kind == userinput.KindStack {
+			r.Limits = append(r.Limits, "its Compose files, which "+toolkit.Suggestion(s, "stacks", match.Name)+" compares")
+		}
 		if _, hasScan := baseline.Known(s); !hasScan {
 			r.Limits = append(r.Limits, "sites of other machines' proxies, which "+toolkit.Suggestion(s, "status")+" finds")
 		}

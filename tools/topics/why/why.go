@@ -165,7 +165,7 @@ func describeMatch(t locate.Target) string {
 	state := ""
 	if len(t.Services) == 1 {
 		now := locate.Find(t.Machine.Services, t.Services[0].Unit)
-		state = show.Either(now == nil, "not running", string(t.Services[0].State))
+		state = show.Either(now == nil, "not running", t.Services[0].Condition().Text())
 	}
 	return show.Join(", ", t.String(), state) + "; its subject is " + t.Selector()
 }
@@ -184,11 +184,21 @@ func (r *DiagnosisReport) describe(t locate.Target, outcome trace.Outcome) {
 	} else {
 		r.About = t.String()
 		r.OnMachine = show.Each(others, func(c judge.RootCause) string { return c.Brief().Sentence() })
+		r.offPath = model.Find(others, func(c judge.RootCause) bool { return isAboutTarget(c, t) })
 		r.Notes, r.Accepted = nil, 0
 		calm := r.facts // the path has the load of the node, if that can matter
 		calm.Findings = show.Only(calm.Findings, func(f judge.Finding) bool { return !f.IsLoad() })
 		r.OnNode = judge.Diagnose(calm).OnNode
 	}
+}
+
+// isAboutTarget reports whether a problem is one of the target's own containers, or of the stack that it is.
+func isAboutTarget(c judge.RootCause, t locate.Target) bool {
+	isOwn := func(name string) bool { return locate.Find(t.Services, name) != nil }
+	at := model.ThingOf(t.Machine.Subject)
+	return slices.ContainsFunc(c.Findings, func(f judge.Finding) bool {
+		return slices.ContainsFunc(f.Containers(), isOwn) || t.Project != "" && f.Subject == model.Subject(at.Cluster, "stack", at.Name, t.Project)
+	})
 }
 
 // isMerelyOff reports whether the first break is that the machine which was asked for is off, and no

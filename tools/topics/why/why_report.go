@@ -42,6 +42,7 @@ type DiagnosisReport struct {
 
 	facts       judge.DiagnosisFacts // of the subject's machine
 	logAdvice   string               // says how to allow logs, if they were refused
+	offPath     *judge.RootCause     // the first of OnMachine that is about the subject itself
 	isOfMachine bool                 // a whole machine was asked for
 }
 
@@ -80,7 +81,7 @@ func (r *DiagnosisReport) conclude(f conclusion.Facts) *DiagnosisReport {
 	}
 	f.Diagnosis, f.Path, f.Namesakes = r.Diagnosis, r.Path, r.OtherMatches
 	f.LogsOff, f.Unrelated = r.LogsOff != "", len(r.OnMachine)
-	f.LogAdvice = r.logAdvice
+	f.LogAdvice, f.OffPath = r.logAdvice, r.offPath
 	r.Conclusion, r.Verdict = conclusion.Draw(f)
 	r.InShort = r.Conclusion.Sentence
 	return r
