@@ -114,7 +114,7 @@ func TestTheFirstScreenHoldsTheAnswer(t *testing.T) {
 		"sites photos":          {"forwards to http://192.168.1.23:2283"},
 		"capacity":              {"pve3 online 4 4% 4.2 of 16 GiB", "Add -o wide to see each node's"},
 		"capacity pve1":         {"guests running 8 8", "fan1 640 rpm"},
-		"overview":              {"CT 107 (vaultwarden) pve2 1 problem 192.168.1.30"},
+		"overview":              {"CT 107 (vaultwarden) pve2 running, 1 problem 192.168.1.30"},
 		"nodes":                 {"47 days 8 pve2", "Add -o wide to see rootfs."},
 		"list-guests":           {"19 guests: 17 running, 2 stopped. 1 template."},
 		"storage":               {"nas-backup 3 nodes nfs active 4.8 of 7.3 TiB"},

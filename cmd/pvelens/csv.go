@@ -110,6 +110,7 @@ var lateColumns = []string{
 	"differs_unknown.cause", "differs_unknown.file", "differs_unknown.reason", "missing_files", "preview_command", "preview_note",
 	"address_note", "job_finished", "in_maintenance", "via.container", "via.ports", "via.shared_ports", "app_version", "possible_users",
 	"applications", "has_database", "databases", "security_up_to", "backup_weakness", "database_at_risk", "stack.database_at_risk",
+	"web_url",
 }
 
 func withLateColumnsLast(columns []csvColumn) []csvColumn {

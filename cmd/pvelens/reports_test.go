@@ -17,19 +17,19 @@ func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 	for line, want := range testbed.QuickEntries(3, map[string][]string{ // how the screen begins, and what else it has
 		"show immich": {
 			"CT 104 (immich) on pve1: running for 47 days, 1 problem.", "/mnt/photos (", "192.168.1.23 on vmbr0", "7.4 of 12 GiB", "starts at boot",
-			"4 of 4 running, port 2283, https://photos.example.com", "17 hours ago on nas-backup", "pct enter 104",
+			"running 4/4, port 2283, https://photos.example.com", "17 hours ago on nas-backup", "pct enter 104",
 		},
 		"describe VM 110":         {"VM 110 (media) on pve2: running for 19 days.", "66 of 100 GiB disk", "Not checked"},
 		"inspect 116":             {"VM 116 (windows11) on pve2: stopped.", "4 CPUs, 8 GiB memory", "does not start at boot"},
 		"show 900":                {"CT 900 (debian-13) on pve1: template."},
-		"show stack/paperless":    {"Stack paperless in CT 106 (paperless): 2 of 3 running, 1 problem.", "CT 106 (paperless): memory usage", "/opt/paperless"},
-		"show immich-server":      {"Container immich-server in CT 104 (immich): running", "2283->2283/tcp", "/mnt/photos at /data"},
+		"show stack/paperless":    {"Stack paperless in CT 106 (paperless): partial 2/3, 1 problem.", "CT 106 (paperless): memory usage", "/opt/paperless"},
+		"show immich-server":      {"Container immich-server in CT 104 (immich): healthy, running for 47 days", "2283->2283/tcp", "/mnt/photos at /data"},
 		"show pve2":               {"Node pve2: online for 19 days, 1 problem.", "nvme0n1", "Proxmox VE 9", "2 stopped: minecraft, windows11"},
 		"show local-zfs":          {"Storage local-zfs on pve1: active.", "local-zfs on pve3", "CT 117 (pihole-2)"},
 		"show zigbee.example.com": {"zigbee.example.com: down.", "502", "nginx-proxy-manager in CT 108 (proxy)"},
 		"guests --state stopped":  {"2 guests: 2 stopped.", "CT 115 (minecraft)"},
 		"guests pih":              {"2 guests: 2 running."},
-		"stacks":                  {"7 stacks: 1 partial, 5 running, 1 removed.", "3000 9090", "/opt/monitoring", "Not searched  CT 115"},
+		"stacks":                  {"6 stacks: 1 partial, 5 running. 1 more was removed.", "3000 9090", "/opt/monitoring", "Not searched  CT 115"},
 		"stacks --node pve1":      {"2 stacks: 1 partial, 1 running."},
 		"stacks --state partial":  {"1 stack: 1 partial.", "2/3"},
 		"stacks immich":           {"immich in CT 104 (immich) is running.\nSERVICE", "Not backed up  /mnt/photos"},
@@ -109,7 +109,7 @@ func TestReportsWorkOnARecording(t *testing.T) {
 	home := t.TempDir()
 	file := filepath.Join(home, "demo.txtar")
 	onDemo(t, "record --names "+file)
-	for line, want := range map[string]string{"show 104": "4 of 4 running", "show pve2": "nvme0n1", "stacks": "7 stacks", "ip 110": "192.168.1.33"} {
+	for line, want := range map[string]string{"show 104": "running 4/4", "show pve2": "nvme0n1", "stacks": "6 stacks", "ip 110": "192.168.1.33"} {
 		var out bytes.Buffer
 		getenv := func(name string) string { return map[string]string{"HOME": home}[name] }
 		code := run(t.Context(), append(strings.Fields(line), "--replay", file), stdio{out: &out, err: &out}, getenv)

@@ -148,7 +148,7 @@ func checkStoredNICs(t *testing.T, r release) {
 	}
 }
 
-// The plain list reads no image, so only the file knows the version in its labels.
+// While no image can be read, only the file knows the version in its labels.
 func checkStoredImageVersions(t *testing.T, r release) {
 	versions := decodeJSON[map[string]map[string]string](t, r.storedText(t, storedImageVersions))["host/box"]
 	delete(versions, "rules")
@@ -156,7 +156,14 @@ func checkStoredImageVersions(t *testing.T, r release) {
 		t.Fatal("the file has no version")
 	}
 	for _, isStored := range []bool{true, false} {
-		in := r.installWith(t, imagesProfile, hostWithPublicImages(t))
+		host := hostWithPublicImages(t)
+		in := r.installWith(t, imagesProfile, host)
+		in.simulateWith(host, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			if strings.HasSuffix(c.ID(), "docker-image-inspect") {
+				return fixtures.Answer{Exit: 124}
+			}
+			return a
+		}})
 		if !isStored {
 			in.remove(storedImageVersions)
 		}

@@ -68,7 +68,7 @@ func TestAnUnknownDifferenceSaysWhy(t *testing.T) {
 		"birch/root/evidence/guest-103-files/opt/shop/compose.yaml": "include:\n  - /var/www/a+b/shop.yaml\n",
 	})
 	for _, line := range []string{"stacks", "stacks shop", "stacks --differs"} {
-		lab.expect(line, exitOK, "Not compared", "a+b/shop.yaml", "did not reach")
+		lab.expect(line, exitOK, "Not compared", "did not reach", "a+b/shop.yaml")
 	}
 	lab.expect("stacks --json", exitOK, `"differs_unknown":{"cause":"outside_search","file":"/var/www/a+b/shop.yaml"`, `!"differs":`)
 	newShopLab(t, "gone /opt/shop/compose.yaml\n", nil).expect("stacks", exitOK, "File missing shop: /opt/shop/compose.yaml")

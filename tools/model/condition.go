@@ -48,6 +48,11 @@ func (c Condition) Kind() string {
 	return show.Either(c.word == parse.HealthHealthy || c.word == parse.HealthStarting, Running, c.word)
 }
 
+// IsHealth reports whether the word is a health check's result, which may be more recent than the start.
+func (c Condition) IsHealth() bool {
+	return slices.Contains([]string{parse.HealthHealthy, parse.HealthUnhealthy, parse.HealthStarting}, c.word)
+}
+
 // Warning marks a thing on a screen that does not mention those that work. It is "" for them.
 func (c Condition) Warning() string {
 	works := slices.Contains([]string{Running, "online", "up", StorageActive}, c.Kind()) && c.remark == ""

@@ -26,7 +26,7 @@ type Details struct {
 	State     string          `json:"state"`
 	Condition model.Condition `json:"-"`
 	// URL is where people open a service or container.
-	URL string `json:"url,omitempty"`
+	URL string `json:"web_url,omitempty"`
 	model.GuestUse
 	model.GuestSetup
 	HAState   string   `json:"ha_state,omitempty"`

@@ -31,7 +31,10 @@ func (d Description) Headline() string {
 	case d.Kind != topology.Site:
 		label = capitalised(string(d.Kind)) + " " + label
 	}
-	state := show.Join(" for ", d.stateText(), show.Elapsed(d.UptimeS))
+	state := d.stateText()
+	if uptime := show.Elapsed(d.UptimeS); uptime != "" {
+		state += show.If(d.Condition.IsHealth(), ", running") + " for " + uptime
+	}
 	return label + ": " + show.Join(", ", state, prefixed("locked for ", d.Lock), counted(len(d.Needs), "problem")) + "."
 }
 

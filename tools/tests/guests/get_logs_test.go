@@ -43,7 +43,7 @@ func TestLogsTakeEverySubject(t *testing.T) {
 	env := harness.WithLogs(t, fixtures.Homelab(), nil)
 	for subject, about := range map[string]string{
 		"113": "CT 113", "pve1": "pve1", "pve1/pveproxy": "pveproxy on pve1", ":1883": "mosquitto in CT 113", "192.168.1.27": "CT 113",
-		"paperless-webserver": "container paperless-webserver", "stack/104/immich": "Compose project immich", "110": "VM 110",
+		"paperless-webserver": "container paperless-webserver", "stack/104/immich": "stack immich", "110": "VM 110",
 		"https://nextcloud.home.arpa": "nextcloud", "nas-backup": "storage nas-backup",
 	} {
 		if r := harness.LogsOf(t, env, subject, ""); !strings.Contains(r.About, about) || r.Lines == nil {

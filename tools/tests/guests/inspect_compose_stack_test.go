@@ -71,7 +71,7 @@ func TestTheChainNeedsEverySource(t *testing.T) {
 				delete(answers, "backups+pve1+usb-backup")
 			}
 			env := collecttest.Replay(t, demoWith(answers), fixtures.Options{})
-			s := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"guest":"102","project":"media"}`)
+			s := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"guest":"102","project":"media","detail":"detailed"}`)
 			if d := cmp.Diff(tc.want, verdicts(s)); d != "" {
 				t.Errorf("in a backup (-want +got):\n%s\n%v", d, s.Problems)
 			}

@@ -29,6 +29,6 @@ func TestOverviewOfPodsAndRootlessPodman(t *testing.T) {
 func TestOverviewKeepsUsersApart(t *testing.T) {
 	l := newRootlessLab(t, "qemu")
 	l.expect("overview", `{"subject":"stack/wiki@bob"}`, "2 services would stop", "12002", "!alice")
-	l.expect("overview", `{"subject":"photos"}`, "Without photos@alice", "(down)", `"open_problems":1`)
+	l.expect("overview", `{"subject":"photos"}`, "Without photos@alice", "(restarting)", `"open_problems":1`)
 	l.expect("overview", `{"subject":"stack/wiki"}`, "has 2 matches")
 }

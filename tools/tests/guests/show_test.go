@@ -44,7 +44,7 @@ func TestShowReadsOnlyItsSubject(t *testing.T) {
 		name, vmid     string
 		commands, perl int
 	}{
-		{"104", "104", 28, 0}, {"102", "102", 23, 3}, {"stack/102/wiki", "102", 23, 3}, {"local", "", 20, 0}, {"birch", "", 48, 0},
+		{"104", "104", 28, 0}, {"102", "102", 23, 3}, {"stack/102/wiki", "102", 24, 4}, {"local", "", 20, 0}, {"birch", "", 48, 0},
 	} {
 		env := harness.ScenarioEnv(t, harness.WithBundles(harness.NewVMHomelab(3).Scenario(t)))
 		showScreen(t, env, tt.name)
@@ -63,7 +63,7 @@ func TestShowReadsOnlyItsSubject(t *testing.T) {
 func TestShowFitsTenStacksOnOneScreen(t *testing.T) {
 	t.Parallel()
 	screen := showScreen(t, harness.ScenarioEnv(t, harness.NewVMHomelab(10).Scenario(t)), "102")
-	if strings.Count(screen, "\n") > 24 || strings.Count(screen, "2 of 2 running, http") != 10 {
+	if strings.Count(screen, "\n") > 24 || strings.Count(screen, "running 2/2, http") != 10 {
 		t.Error(screen)
 	}
 }

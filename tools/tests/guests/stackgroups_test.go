@@ -89,7 +89,7 @@ func TestAHookIsBlamedOnlyWhileItKeepsItsServiceDown(t *testing.T) {
 		`warning: service "app" of "notes" is waiting for its pre_start hook in container "eager_turing"`: hookRuns("2 hours"),
 
 		// It was started by hand after the hook, and has then failed by itself.
-		`warning: service "app" of "notes" is not running`: rewriting(`"state":"created"`, `"state":"exited"`,
+		`warning: service "app" of "notes" has exited`: rewriting(`"state":"created"`, `"state":"exited"`,
 			`"status":"created","exit_code":0,"started":"0001-01-01T00:00:00Z"`, `"status":"exited","exit_code":3,"started":"2026-11-29T15:00:00Z"`),
 	} {
 		env := collecttest.Replay(t, scenarios.Cluster(t, "compose-hook-failed"), options)

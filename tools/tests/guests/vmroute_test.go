@@ -213,8 +213,8 @@ func TestAVMWithoutAnAgentIsReadOverSSH(t *testing.T) {
 func TestQuestionsAboutContainersNeedNeitherRootNorAProcessList(t *testing.T) {
 	vm := newRoutedVM(t)
 	vm.host.Target.User = "anna"
-	// A stack takes one command more, for its files.
-	for question, most := range map[string]int{askContainers: 4, askLog: 4, `inspect_compose_stack {"guest":"102","project":"wiki"}`: 5} {
+	// A stack takes two commands more: one for its files, and one for the versions of its images.
+	for question, most := range map[string]int{askContainers: 4, askLog: 4, `inspect_compose_stack {"guest":"102","project":"wiki"}`: 6} {
 		env := vm.start()
 		vm.expect(env, question, isComplete, "wiki", "!"+hasNote)
 		if vm.toAgent != nil || len(vm.overSSH) > most || harness.CommandCounts(t, env)["processes"] > 0 {

@@ -249,6 +249,8 @@ var unpromised = map[string]string{
 
 	"lxc-container-mounts for inspect_compose_stack": "the backups of this guest skip nothing that a symlink could lead to",
 
+	"lxc-docker-image-inspect for inspect_compose_stack": "it only adds the version of an image whose tag names none",
+
 	"lxc-compose-files for inspect_compose_stack":  comparesWithFiles,
 	"lxc-docker-objects for inspect_compose_stack": comparesWithFiles,
 
