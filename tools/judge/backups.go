@@ -276,7 +276,7 @@ func (k *keeping) nothing() string {
 	case k.others > 0:
 		return "found " + show.Many(k.others, "backup") + " with its VMID, but of another guest"
 	}
-	return "no backup exists" + show.If(len(k.not) > 0, " (not read: "+show.Few(k.not)+")") +
+	return show.Either(len(k.not) == 0, "no backup exists", "no backup was found (not read: "+show.Few(k.not)+")") +
 		show.If(k.vanished(), ", although its last backup run succeeded")
 }
 

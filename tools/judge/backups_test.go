@@ -109,7 +109,7 @@ func TestGuestBackup(t *testing.T) {
 	}{
 		{"all, daily", nightly, []float64{13.5}, nil, "yes", "fresh", "", nil},
 		{"all, daily, missed", nightly, []float64{37.5}, nil, "yes", "stale", "job j: the newest backup on nas is 37 hours old, but the job runs every 24 hours", []string{"STALE"}},
-		{"all, none yet", nightly, nil, nil, "yes", "never", "no backup exists", []string{"NONE"}},
+		{"all, none yet", nightly, nil, nil, "yes", "never", "no backup was found", []string{"NONE"}},
 		{"without enabled is enabled", job("all", daily, "storage nas"), []float64{1}, nil, "yes", "fresh", "", nil},
 		{"no job at all", "", []float64{1}, nil, "no", "recent", "no backup job is configured", uncovered},
 		{"no job, and an old archive", "", []float64{9 * 24}, nil, "no", "stale", "9 days old", []string{"STALE", "UNCOVERED"}},

@@ -178,7 +178,7 @@ func TestBackupOfTheChainsEnd(t *testing.T) {
 	}{
 		{"an archive", []float64{5}, nil, long, "yes", "5 hours"},
 		{"an old one", []float64{300 * 24}, nil, long, "yes", "300 days old"},
-		{"no archive", nil, nil, long, "no", "no backup was found on any"},
+		{"no archive", nil, nil, long, "no", "no backup exists"},
 		{"no job, but an archive", []float64{5}, func(v *model.Backups) { v.Jobs = nil }, long, "yes", "5 hours"},
 		{"a storage was not read", nil, func(v *model.Backups) { v.Sources[0].Content = nil }, long, "unknown", "nas"},
 		{"another guest's archive", []float64{5}, func(v *model.Backups) { v.Sources[0].Content.Archives[0].Notes = "mailserver" }, long, "unknown", "another guest"},
@@ -245,7 +245,7 @@ func TestBackupOfAVMsMount(t *testing.T) {
 		want, says   string
 	}{
 		{"every disk", all, []float64{14}, "unknown", "network filesystem"},
-		{"every disk, no archive", all, nil, "no", "no backup was found"},
+		{"every disk, no archive", all, nil, "no", "no backup exists"},
 		{"one is left out", all + "scsi2: tank:vm-200-disk-3,backup=0,size=1T\n", []float64{14}, "unknown", "scsi2"},
 		{"none is in", "scsi0: local:200/vm-200-disk-0.qcow2,backup=0,size=32G\n", []float64{14}, "no", "backup=0"},
 		{"no disk", "memory: 512\n", []float64{14}, "unknown", "no disk"},

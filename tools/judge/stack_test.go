@@ -238,10 +238,10 @@ func TestContainerWords(t *testing.T) {
 	}
 	words := map[string]string{}
 	for _, c := range model.Containers(a) {
-		words[c.Name] = strings.TrimSpace(c.Condition().Text() + " " + c.Health)
+		words[c.Name] = c.Condition().Text()
 	}
 	want = map[string]string{
-		"app-web-1": "running healthy", "app-db-1": "running unhealthy", "app-init-1": "exited (0)", "app-job-1": "exited (137)", "app-cache-1": "running starting",
+		"app-web-1": "healthy", "app-db-1": "unhealthy", "app-init-1": "exited (0)", "app-job-1": "exited (137)", "app-cache-1": "starting",
 		"vpn": "restarting (1)", "old": "created", "frozen": "paused", "nohc": "running", "gone": "dead", "rm": "removing",
 	}
 	if d := cmp.Diff(want, words); d != "" {

@@ -28,7 +28,7 @@ func TestAStacksSentenceDoesNotRepeatItsStateForEachService(t *testing.T) {
 	var web model.Container
 	web.Project, web.Service, web.State = "shop", "web", parse.StateExited
 	stack := Stack{ComposeStack: model.StackOf([]model.Container{web}, "shop")}
-	if got := stack.Sentence(); !strings.HasSuffix(got, " is down.") || strings.Contains(got, "web") {
+	if got := stack.Sentence(); !strings.HasSuffix(got, " has exited.") || strings.Contains(got, "web") {
 		t.Error(got)
 	}
 }
