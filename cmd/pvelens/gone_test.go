@@ -111,7 +111,7 @@ func TestARemovedStackIsCalledGone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := changedLab(t, baseline, composeDown, "stacks")
-			const gone, present = `(gone|taken down|"removed").*(last.seen|last worked|last_worked).*\d\d:\d\d`, `runs in|is a container|pvelens show`
+			const gone, present = `(gone|was removed|"removed").*(last.seen|last worked|last_worked).*\d\d:\d\d`, `runs in|is a container|pvelens show`
 			in.expectSaid(gone, present, false, append(slices.Clone(questionsAboutShop), "backups shop-worker-1")...)
 			in.expectSaid(gone, present, true, "find shop", "containers shop", "services shop")
 		})

@@ -101,7 +101,7 @@ func TestAStackIsRemovedUntilItsFilesAreGone(t *testing.T) {
 
 	lab.lacksFiles.Store(true)
 	lab.expect("stacks", exitOK, "!shop")
-	lab.expect("stacks shop", exitFailed, "stack shop is gone", "!taken down")
+	lab.expect("stacks shop", exitFailed, "stack shop is gone", "!was removed")
 }
 
 func TestAStackThatRanOnlyBrieflyIsTheCause(t *testing.T) {
@@ -136,13 +136,13 @@ func TestLeftoversShowThatAnUnseenStackRan(t *testing.T) {
 	lab := newShopLab(t, cloud+"image cloud:30\n", cloudSite)
 	lab.expect("why cloud.example.org", exitFailed, "cloud.example.org", "because its stack cloud was removed", "/opt/cloud")
 	lab.expect("why 103:8081", exitFailed, "cloud was removed")
-	lab.expect("why 103:8082", exitFailed, "nothing listens", "!taken down")
+	lab.expect("why 103:8082", exitFailed, "nothing listens", "!was removed")
 	lab.expect("ip stack/cloud", exitFailed, "stack cloud in CT 103 (apps) was removed", "!last seen")
 	lab.expect("stacks", exitOK, "shop", "cloud CT 103 (apps) removed 8081 /opt/cloud", "cloud_data")
 
 	example := newShopLab(t, cloudExample, cloudSite)
 	example.expect("stacks", exitOK, "!cloud")
-	example.expect("why cloud.example.org", exitFailed, "!taken down")
+	example.expect("why cloud.example.org", exitFailed, "!was removed")
 }
 
 func TestAProxyAsksForARemovedContainerByName(t *testing.T) {
@@ -150,8 +150,8 @@ func TestAProxyAsksForARemovedContainerByName(t *testing.T) {
 	for upstream, want := range map[string][]string{
 		"cloud-app-1": {"because its stack cloud was removed", "!changed"},
 		"app":         {"no container is called app, and stack cloud was removed", "!because"},
-		"other":       {"!taken down"},
-		"wiki":        {"!taken down"},
+		"other":       {"!was removed"},
+		"wiki":        {"!was removed"},
 	} {
 		scenario := scenarios.Variant(t, "nginx-keeps-old-address-control", map[string]string{
 			"birch/root/evidence/guest-103-stacks.txt": cloud + "service wiki cloud:30\nimage cloud:30\n",
@@ -324,7 +324,7 @@ func TestASiteDoesNotStandInForItsRemovedStack(t *testing.T) {
 	lab.expect("show cloud", exitFailed, "stack cloud", "was removed")
 	lab.expect("why cloud", exitFailed, "because its stack cloud was removed")
 	lab.expect("show cloud.example.org", exitOK, "cloud.example.org")
-	newShopLab(t, cloudExample, cloudSite).expect("show cloud", exitOK, "cloud.example.org", "!taken down")
+	newShopLab(t, cloudExample, cloudSite).expect("show cloud", exitOK, "cloud.example.org", "!was removed")
 }
 
 func TestAGuestsStacksCanBeFiltered(t *testing.T) {
