@@ -44,7 +44,8 @@ func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 		"ip sonarr":               {"sonarr runs in VM 110 (media), which has 192.168.1.33."},
 	}) {
 		code, out, errs := onDemo(t, line)
-		if code != show.Either(strings.Contains(out, "partial"), exitFailed, exitOK) || !strings.HasPrefix(out, want[0]) || strings.Count(out, "\n") > 24 {
+		listsAFailure := strings.HasPrefix(line, "stacks") && strings.Contains(out, "partial")
+		if code != show.Either(listsAFailure, exitFailed, exitOK) || !strings.HasPrefix(out, want[0]) || strings.Count(out, "\n") > 24 {
 			t.Errorf("%s: exit status %d\n%s%s", line, code, out, errs)
 		}
 		assertContainsAll(t, out, want[1:]...)

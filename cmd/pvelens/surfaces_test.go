@@ -217,7 +217,7 @@ func TestWarningsSurviveANarrowScreen(t *testing.T) {
 	for line, want := range map[string]string{
 		"apps":       `(?m)^actual .* at risk !$`,
 		"stacks":     `(?m)^nfjrykng .* at risk\b`,
-		"containers": `(?m)^nfjrykng-database-1 .* at risk\b`,
+		"containers": `(?m)^nfjrykn.*base-1 .* at risk\b`,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			in := newInstallation(t, oneProfile).simulate(recordings.Open(t, "two-nodes-applications"))

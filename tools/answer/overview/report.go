@@ -167,7 +167,7 @@ func (r *Report) summary() show.Table {
 		}},
 	})
 	t.KeyColumns = []string{"name", "node", "state", "address", "runs"}
-	t.WholeColumns = []string{"name"}
+	t.WholeColumns = []string{"state", "name"}
 	return t.Noted(show.More(r.MoreMachines, "machines"), "For one of them, run `pvelens show NAME`; for the problems, `pvelens status`.")
 }
 

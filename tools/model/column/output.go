@@ -109,6 +109,8 @@ func (v *View) finish(t show.Table) show.Table {
 		d := v.set.Columns[i]
 		isMarked := markTrouble(t, d)
 		switch {
+		case d.placement == Always && isMarked && d.isMarked: // the mark ends the cell, so it is shortened last
+			t.KeyColumns, t.WholeColumns = append(t.KeyColumns, d.header), slices.Insert(t.WholeColumns, 0, d.header)
 		case d.placement == Always:
 			t.KeyColumns, t.WholeColumns = append(t.KeyColumns, d.header), append(t.WholeColumns, d.header)
 		case v.isAsked(i), isMarked:

@@ -33,7 +33,7 @@ var appColumns = column.List[apps.App]{
 		Words: func(a apps.App) []string { return []string{string(a.Access)} }, Choices: strings.Fields("proxy proxy_and_lan lan restricted closed unknown"),
 	},
 	{
-		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText, Colour: apps.App.Colour, IsMarked: true, Whole: true,
+		Name: "in_backup", Header: "backup", Also: "data", Placement: column.Always, Value: apps.App.BackupText, Colour: apps.App.Colour, IsMarked: true,
 		Words: func(a apps.App) []string {
 			return []string{string(a.InBackup), string(a.Risk()), string(a.Weakness), show.If(a.InBackup == protection.NotBackedUp, "none"), show.If(a.Risk() != "", "at risk")}
 		},
