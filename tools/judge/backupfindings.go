@@ -20,7 +20,7 @@ func init() {
 		Priority: priorityBackup,
 		Keyed:    true,
 		Why:      "A disk or mount point is missing from the guest's backups, so a restore will not bring its data back.",
-		Detection: "Read from the guest's configuration and its last vzdump log. An LXC guest volume without backup=1 is a " +
+		Detection: "Read from the guest's configuration and its last vzdump log. An LXC guest's volume without backup=1 is a " +
 			"warning. backup=0, bind mounts and disks added since the last backup are information.",
 		Notes: "On a bind mount, backup=0 changes nothing for vzdump; it only records your " +
 			"decision.",

@@ -47,7 +47,7 @@ func init() {
 		Event:    true,
 		Why:      "The kernel found a filesystem damaged, so files may be unreadable or lost.",
 		Detection: "Reads the ext4 error counters, which fsck resets, and ext4, XFS and Btrfs errors from the " +
-			"journal. An LXC guest's volume is reported for that LXC guest.",
+			"journal. An LXC guest's volume is reported for that guest.",
 		Remedy: &Remedy{
 			Advice: "Back up what is readable, check the disk or thin pool below it, then unmount and repair the " +
 				"filesystem.",

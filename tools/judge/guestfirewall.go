@@ -23,7 +23,7 @@ func init() {
 		Why:       "An enabled firewall drops whatever its options and rules do not allow.",
 		Detection: "The firewall is in effect and blocks DHCP, filters by an address that it does not know, or has no " +
 			"rule at all. The last is information unless an LXC guest offers a TCP service and has no VPN or tunnel.",
-		Notes: "Blocked DHCP is checked for LXC guests only. The IP filter is information for a " +
+		Notes: "Blocked DHCP is checked for LXC guests only. The IP filter is information for an " +
 			"LXC guest without an IPv4 configuration. Rules are counted, not evaluated, and a " +
 			"firewall inside the guest is not seen.",
 		Remedy: &Remedy{

@@ -27,7 +27,7 @@ func init() {
 		Group:    groupGuestMemory,
 		Event:    true,
 		Why:      "The node itself ran out of memory, and the kernel killed a process or a whole VM.",
-		Detection: "Reads global OOM kills from the journal and maps the victim's cgroup to a guest. Kills within a " +
+		Detection: "Reads global OOM kills from the journal and maps the victim's cgroup to a guest. Kills within an " +
 			"LXC guest's own limit are GUEST_OOM.",
 		Notes: "It shows the memory assigned to guests, the limit of the ZFS ARC, and running " +
 			"guests that do not start at boot.",
