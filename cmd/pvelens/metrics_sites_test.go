@@ -87,7 +87,7 @@ func TestTheMonitorIsServedWhileNoNodeAnswers(t *testing.T) {
 
 func TestWhyShowsLastNightsOutage(t *testing.T) {
 	_, out, _ := onDemo(t, "why photos.example.com")
-	assertContainsAll(t, strings.Join(strings.Fields(out), " "), "no problem found", "uptime 99.80% in 30 days", "down for 38 min: photos.example.com returns 504")
+	assertContainsAll(t, strings.Join(strings.Fields(out), " "), "nothing was found that keeps it from working", "uptime 99.80% in 30 days", "down for 38 min: photos.example.com returns 504")
 }
 
 func TestAnUnknownProfileRevealsNoPath(t *testing.T) {
